@@ -239,18 +239,26 @@ export class Progress implements TraceSink {
       const detail = `the run ended at ${format(endNs)}, before every client had had ${format(withinNs)} to complete an operation after ${since}`;
       return { ...base, verdict: "unknown", detail };
     }
+    return { ...base, verdict: "pass", ...this.#pass(sentence, blocked?.detail) };
+  }
+
+  /** `blockedKeys` describes the keys that may have stalled, which is only a warning here. */
+  #pass(sentence: Sentence, blockedKeys: string | undefined): Pick<Verdict, "evidence" | "detail"> {
+    const { endNs, format } = sentence;
+    const asked = this.#asked();
+    const since = this.#sinceText(format);
     const tookNs = Math.max(0, ...asked.map(([, { answeredNs }]) => answeredNs - this.#sinceNs));
     const wholeMs = Math.ceil(tookNs / NS_PER_MS) * NS_PER_MS;
     const idle = this.#clients.size - asked.length;
     const abandoned = this.#kinds.abandoned(this.#ownOperations);
     const gap = abandoned && `no \`${abandoned}\` was attempted after that, although they were common before`;
-    const warning = blocked?.detail ?? this.#declined(sentence);
+    const warning = blockedKeys ?? this.#declined(sentence);
     const evidence = { count: asked.length, noun: "client", gap, warning };
     const who = idle > 0 ? "every active client" : "every client";
     const detail = `${who} completed an operation within ${format(wholeMs)} of ${since}`;
     const last = this.#kinds.lastToRecover(this.#sinceNs + tookNs, endNs);
     const but = last && `, but no new \`${last.f}\` completed until ${format(last.completedNs)}`;
-    return { ...base, verdict: "pass", evidence, detail: detail + (but ?? "") };
+    return { evidence, detail: detail + (but ?? "") };
   }
 
   #begin(since: "fault" | "faultEnd", event: TraceEvent): void {
