@@ -15,8 +15,8 @@ export type Rewrite = (text: string) => string;
 /** What follows a value that a report or a test runner has truncated. */
 const ELLIPSIS = /^['" ]?(…|\.\.\.)/;
 /**
- * Much text is truncated without an ellipsis. A secret's start or end of this length is masked unless the word continues
- * in another way. A shorter one may be an ordinary word, such as the `postgres` of a URL.
+ * Much text is truncated without an ellipsis. A secret's start or end of this length is masked unless the word
+ * continues in another way. A shorter one may be an ordinary word, such as the `postgres` of a URL.
  */
 const MIN_UNMARKED_LENGTH = 16;
 
