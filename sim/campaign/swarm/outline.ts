@@ -82,6 +82,7 @@ function canShowProgress({ allows }: RunContext, { workload, network }: SwarmDat
 function choosesRecovery(context: RunContext, base: SwarmData): boolean {
   const { protocol, options, kind, choose, storedBy } = context;
   const isChosenEnding = kind !== "tiny" && choose(ENDING) !== "stop and read";
+  // An earlier release's journal can be resumed only if its seeds keep their endings.
   const favoursRecovery = "progress" in promisesUnder(protocol, options) && storedBy === undefined;
   if (!favoursRecovery) return isChosenEnding && base.workload?.["retry"] !== false;
 
