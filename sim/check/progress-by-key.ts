@@ -70,6 +70,7 @@ export class ProgressByKey {
     this.#timeouts = 0;
   }
 
+  /** Here and in `end`, `operation` is the operation's position among the invocations. */
   invoke({ key, time, id }: TraceEvent, operation: number): void {
     if (key === "") return;
     this.#pending.set(operation, { startNs: time, attempt: this.#attempts++ });

@@ -32,6 +32,9 @@ const MIN_ATTEMPTS = 3;
 /** An operation that has waited less may be merely in flight. */
 export const LONG_WAIT_NS = 1_000_000_000;
 
+/** The node that a redirect names might have served these few attempts. */
+const wasOnlyRedirected = ({ count, redirected }: Attempts): boolean => redirected === count && count < MIN_ATTEMPTS;
+
 export class ProgressByKind {
   readonly #attempts = new Map<string, Attempts>();
   /** The kinds that have completed at any time of the run. */
@@ -52,6 +55,7 @@ export class ProgressByKind {
     this.#firstAfterRecovery = Infinity;
   }
 
+  /** Here and in `end`, `operation` is the operation's position among the invocations. */
   invoke({ name: f, time: firstNs, id: firstEvent }: TraceEvent, operation: number): void {
     this.#next = Math.max(this.#next, operation + 1);
     this.#totals.set(f, (this.#totals.get(f) ?? 0) + 1);
@@ -123,7 +127,13 @@ export class ProgressByKind {
 
   /** The first kind that made no progress in time. */
   stalled(withinNs: number, endNs: number): Attempts | undefined {
-    return [...this.#attempts.values()].find((attempts) => this.#isStalled(attempts, withinNs, endNs));
+    const decidable = [...this.#attempts.values()].filter((attempts) => !wasOnlyRedirected(attempts));
+    return decidable.find((attempts) => this.#isStalled(attempts, withinNs, endNs));
+  }
+
+  /** The first kind whose attempts show neither progress nor a stall, because they were all redirected. */
+  get onlyRedirected(): string | undefined {
+    return [...this.#attempts.values()].find(wasOnlyRedirected)?.f;
   }
 
   /**
@@ -131,7 +141,7 @@ export class ProgressByKind {
    * compare-and-set that worked earlier, fails once during the recovery, and is not tried again, has not stalled.
    */
   #isStalled(
-    { f, firstNs, completedNs, failedNs, failedAfterRecovery, count, redirected }: Attempts,
+    { f, firstNs, completedNs, failedNs, failedAfterRecovery }: Attempts,
     withinNs: number,
     endNs: number,
   ): boolean {
@@ -141,8 +151,6 @@ export class ProgressByKind {
     if (completedNs >= 0) return completedNs > dueNs && (!hasFailed || failedNs > dueNs);
     // The attempts are still in flight: a stall if the run lasted until they were due.
     if (!hasFailed) return dueNs <= endNs;
-    // The node that a redirect names might have served them.
-    if (redirected === count && count < MIN_ATTEMPTS) return false;
 
     // Attempts failed, and none has completed since the last fault. That is a stall if one failed after the deadline,
     // if one failed although other kinds worked again, or if this kind never worked.

@@ -234,6 +234,11 @@ export class Progress implements TraceSink {
       const detail = `${clientOf(untried[0])} may have recovered: ${attempt} (to decide it, raise the rate)`;
       return { ...base, verdict: "unknown", detail };
     }
+    const redirected = this.#kinds.onlyRedirected;
+    if (redirected !== undefined) {
+      const detail = `every \`${redirected}\` after ${since} was redirected, and not retried (to decide it, allow retries)`;
+      return { ...base, verdict: "unknown", detail };
+    }
     const isFailing = stalled !== undefined || asked.some(([, { gaveUp }], index) => gaveUp && fates[index] === "open");
     if (isFailing || !fates.includes("on") || (isShort && fates.includes("open"))) {
       const detail = `the run ended at ${format(endNs)}, before every client had had ${format(withinNs)} to complete an operation after ${since}`;
