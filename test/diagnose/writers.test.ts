@@ -325,3 +325,34 @@ test("of two replies to a hedged read, the one that the client took is the viola
   );
   expect(story.rows!.filter((row) => row.isViolating).map(({ text }) => text)).toEqual(["n2's answer timer fires"]);
 });
+
+test("legal writes of lower values do not crowd out the cause of a stale read", () => {
+  // n1 counts down through 40 writes, which is legal. Only the last one never reaches the copy that reads use.
+  const values = Array.from({ length: 40 }, (_, position) => 100 - position);
+  const writes = values.map((value, position) => ({ at: `${10 * position}ms`, client: "c1", write: "x", value }));
+  const { rows, result } = failureOf(
+    {
+      boot: () => ({ applied: 0, values: {}, served: {} }),
+      onRequest: {
+        write: (_, request, ctx) => ctx.send(ctx.self, { type: "Apply", request }),
+        read: (state, request, ctx) => ctx.reply(request, { type: "ok", value: state.served[request.key] }),
+      },
+      onMessage: {
+        Apply(state, { request }: any, _, ctx) {
+          state.applied += 1;
+          state.values = { x: request.value };
+          if (state.applied < 40) state.served = state.values;
+          ctx.reply(request, { type: "ok" });
+        },
+      },
+    },
+    {
+      nodes: 1,
+      workload: { script: [...writes, { at: "1s", client: "c2", read: "x" }] },
+      expect: { linearizable: true },
+    },
+  );
+  expect(result.expectations.filter(({ verdict }) => verdict === "fail")).toMatchObject([{ name: "linearizable" }]);
+  expect(rows.length).toBeLessThanOrEqual(14);
+  expect(rows.join("\n")).toContain("c1's write x = 61");
+});

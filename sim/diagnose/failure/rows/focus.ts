@@ -74,6 +74,8 @@ export interface Focus {
   readonly shown: ReadonlySet<Write>;
   /** The changes that decided any needed call. */
   readonly deciding: ReadonlySet<Write>;
+  /** Whether a change removes the value of an operation in the counterexample. */
+  readonly removesUpdate: (write: Write) => boolean;
 }
 
 /** The most calls of a stall's round that are shown. `explain` lists the others. */
@@ -104,7 +106,20 @@ export function focusOf(findings: Findings, messages: Messages): Focus {
   const changesChecked = last?.writes.some((write) => checked.has(write));
   const hasActed = changesChecked || last?.thrown !== undefined || deciders.some(({ call }) => call === last);
   const violating = hasActed ? last : answers?.at(-1);
-  return { violating, central, refusals, ofClients, writers, detailed, decisive, checked, shown, deciding };
+  const removesUpdate = updateTest(findings.failure, "removed");
+  return {
+    violating,
+    central,
+    refusals,
+    ofClients,
+    writers,
+    detailed,
+    decisive,
+    checked,
+    shown,
+    deciding,
+    removesUpdate,
+  };
 }
 
 /**
@@ -141,13 +156,13 @@ function clientCalls({ failure, slice, start }: Findings, checked: ReadonlySet<W
 function unusedCopy(failure: Failure, answer: Call | undefined): Call[] {
   if (answer === undefined) return [];
 
-  const storesUpdate = updateTest(failure);
+  const storesUpdate = updateTest(failure, "added");
   const earlier = failure.calls.filter(({ node, index }) => node === answer.node && index < answer.index);
   return earlier.filter(({ writes }) => writes.some(storesUpdate)).slice(0, 1);
 }
 
-/** Whether a write stores the value of an operation in the counterexample. */
-function updateTest({ calls, operations }: Failure): (write: Write) => boolean {
+/** Whether a write adds, or removes, the value of an operation in the counterexample. */
+function updateTest({ calls, operations }: Failure, side: "added" | "removed"): (write: Write) => boolean {
   const updates = calls
     .flatMap(({ hook, input }) => (hook === "onRequest" || hook === "onOperation" ? input[0] : []))
     .filter(({ operation, value }) => operations.includes(operation) && value != null);
@@ -155,7 +170,7 @@ function updateTest({ calls, operations }: Failure): (write: Write) => boolean {
   return (write) => {
     const isUnderKey = (key: string): boolean => write.segments.some(({ name }) => name === key);
     return (
-      updates.some((update) => carries(deltaOf(write).added, update, isUnderKey(update.key))) &&
+      updates.some((update) => carries(deltaOf(write)[side], update, isUnderKey(update.key))) &&
       !onlyTracksRequest(write)
     );
   };
@@ -260,7 +275,7 @@ function checkedWrites({ failure, start, deciders }: Findings): Set<Write> {
     for (const write of call.writes) addTo(writesByEntry, `${call.part} ${pathOf(write, "")}`, { call, write });
   }
 
-  const storesUpdate = updateTest(failure);
+  const storesUpdate = updateTest(failure, "added");
   const deciding = new Set(deciders.flatMap(({ writes }) => writes));
 
   const viewOf = (call: Call, state: State): unknown =>

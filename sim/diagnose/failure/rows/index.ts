@@ -119,15 +119,17 @@ function rankedCalls(findings: Findings, focus: Focus): { call: Call; rank: Rank
 }
 
 function rankOf(call: Call, findings: Findings, focus: Focus): Rank | undefined {
-  const { slice, start, suspect, ignored, stall, turns } = findings;
+  const { failure, slice, start, suspect, ignored, stall, turns } = findings;
   const { hook, writes } = call;
   const isNeeded = slice.needs.has(call);
   if (focus.central.has(call) || ignored.includes(call)) return "deciding";
 
-  // A check of the history reads no state, so its fields are only those that store the clients' values.
+  // A check of the history reads no state, so its fields are only those that store the clients' values. Those have no
+  // order: concurrent writes of 11 and 10 may well end with 10. So only the loss of a counterexample's value matters.
   const setbacks = writes.filter((write) => movesBackwards(call, write));
   if (setbacks.some((write) => focus.checked.has(write))) {
-    return isNeeded || start.read.length > 0 ? "checkedBackwards" : "writer";
+    const mayBeCause = failure.operations.length === 0 || isDivergence(failure) || setbacks.some(focus.removesUpdate);
+    return (isNeeded && mayBeCause) || start.read.length > 0 ? "checkedBackwards" : "writer";
   }
   if (isNeeded && setbacks.some((write) => isDurable(findings, call, write))) return "backwards";
 
