@@ -129,3 +129,12 @@ test.each([
 ])("an error in a declaration names the metric and the rule: %j", (metrics, message) => {
   expect(checkParts({ ...protocol, metrics }).mistakes.map((mistake) => mistake.message)).toEqual([message]);
 });
+
+test("two faults of one kind that never start have distinct warnings", () => {
+  const late = { when: "discarded", nth: 1000, crash: "n1" };
+  const { warnings } = ran({ invariants: true }, late, late);
+  expect(warnings?.map((warning) => warning.split(" never started")[0])).toEqual([
+    "the fault `crash`",
+    "the fault `crash` (number 2 with that name)",
+  ]);
+});

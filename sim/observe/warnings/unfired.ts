@@ -26,7 +26,9 @@ export function unfiredFaults(unstarted: readonly UnstartedFault[], scenario: Sc
 
   const warnings = listed.slice(0, MAX_NAMED_FAULTS).map((fault) => {
     const reason = whyUnstarted(fault, endNs) + hintOf(fault, scenario.protocol);
-    return remark("fault.unstarted", uniqueName(fault, scenario), { name: nameOf(fault.config), reason });
+    const name = nameOf(fault.config);
+    const nth = positionAmongNamesakes(fault, scenario);
+    return remark("fault.unstarted", nth === 1 ? name : `${name} ${nth}`, { name, nth, reason });
   });
   const unnamed = listed.length - warnings.length;
   if (unnamed > 0) warnings.push(remark("fault.moreUnstarted", "", { count: unnamed }));
@@ -109,12 +111,10 @@ function hintOf({ config, seen: occurrences }: UnstartedFault, protocol: AnyProt
   return mayBeMisspelt ? didYouMean(config.start.event, [ACKNOWLEDGEMENT, UNPERSISTED]) : "";
 }
 
-/** `crash` for the first listed fault with that name, and `crash 2` for the second. */
-function uniqueName({ index, config }: UnstartedFault, scenario: Scenario): string {
-  const name = nameOf(config);
+/** 1 for the first listed fault with that name. */
+function positionAmongNamesakes({ index, config }: UnstartedFault, scenario: Scenario): number {
   const earlier = scenario.world.faults.filter((_, at) => at < index && !isGenerated(at, scenario));
-  const namesakes = earlier.filter((fault) => nameOf(fault) === name).length;
-  return namesakes === 0 ? name : `${name} ${namesakes + 1}`;
+  return earlier.filter((fault) => nameOf(fault) === nameOf(config)).length + 1;
 }
 
 /** The first inner protocol that elects a leader. */
