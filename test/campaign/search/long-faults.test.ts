@@ -158,9 +158,6 @@ test("correct Raft with production's timeouts has time to converge", () => {
   expect([kind, checked]).toEqual(["pass", expect.arrayContaining(["converged"])]);
 });
 
-/** Their hunts keep timers of several seconds, such as a session timeout. */
-const WITH_LONG_TIMERS = ["kafka", "workflow"];
-
 // The first eight runs of a hunt have the most long faults.
 test.each(Object.keys(bundled))("%s survives long faults", slow, (name) => {
   const plan = { ...swarmPlan(name, bundled), longFaults: "fail" as const };
@@ -173,8 +170,19 @@ test.each(Object.keys(bundled))("%s survives long faults", slow, (name) => {
   const passed = outcomes.filter(({ kind }) => kind === "pass");
   expect(outcomes.filter(({ kind }) => kind !== "pass" && kind !== "unknown")).toEqual([]);
   expect(passed.length).toBeGreaterThanOrEqual(0.75 * outcomes.length);
-  const additional = passed.flatMap(({ additionalChecks = [] }) => additionalChecks.map((one) => one.additional));
-  if (WITH_LONG_TIMERS.includes(name)) expect(additional).toContain("longFaults");
+});
+
+// Their hunts keep timers of several seconds, such as a session timeout. The budget of events allows a long fault in
+// only about one of Kafka's early runs in six, so one hunt in four has none. This looks at up to six hunts.
+test.each(["kafka", "workflow"])("hunts of %s have long faults, and pass them", slow, (name) => {
+  const plan = { ...swarmPlan(name, bundled), longFaults: "fail" as const };
+  const hasLongFault = (position: number): boolean => {
+    const job = { index: position % 8, seed: dated(1_001) + position, lean: true };
+    const { failures, additionalChecks = [] } = runJob(plan, job, { protocols: bundled });
+    expect(failures, `seed ${job.seed}`).toEqual([]);
+    return additionalChecks.some(({ additional }) => additional === "longFaults");
+  };
+  expect([...Array(48).keys()].some(hasLongFault)).toBe(true);
 });
 
 test("a property finds it by default or with faultLength, and not with longFaults: false", async () => {
