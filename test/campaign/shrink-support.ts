@@ -42,10 +42,10 @@ export function shrunk(source: string, target: Failure, mostAttempts = 400): Pro
 }
 
 /** A storm over a cluster with a mistake. */
-export const storm = (mutant: string): string =>
+export const storm = (mutant: string, workload: object = {}): string =>
   JSON.stringify({
     version: 2, protocol: "raft", options: { mutant }, nodes: 5, duration: "8s",
     network: { latency: "lognormal(1ms 8ms)", loss: "1%" },
-    workload: { clients: 2, rate: "30/s", keys: { count: 2 } },
+    workload: { clients: 2, rate: "30/s", keys: { count: 2 }, ...workload },
     faults: [{ random: { intensity: "60%" } }], expect: { linearizable: true },
   });

@@ -64,7 +64,8 @@ faults:
 describe("shrinking", () => {
   const mutants: [string, number][] = [["quorum-off-by-one", 3]];
   it.each(isNightly ? ([["double-vote", 3], ["local-reads", 2], ["no-up-to-date-check", 3], ...mutants] as [string, number][]) : mutants)("%s: the result fails the same way, always, with at most 4 faults and 20 operations", async (mutant, seed) => {
-    const found = failing(storm(mutant), seed);
+    // A failure that depends on timing keeps its warm-up, whose heartbeats alone are a tenth of the run's events.
+    const found = failing(storm(mutant, { from: "0s" }), seed);
     const before = readData(found.source);
     const result = await shrunk(found.source, found.target);
 
