@@ -38,29 +38,35 @@ export function exponential(stream: Stream, mean: number): Nanoseconds {
   return toWhole(-mean * ln(1 - stream.double()));
 }
 
-/** How many quantiles of each part stand for a mix where its median is looked for. */
+/** How many quantiles of each part stand for a mix where a quantile of it is looked for. */
 const MIX_QUANTILES = 256;
 
-/** Liveness checks read each link's median after every fault, and that of a mix takes a sort. */
-const medians = new WeakMap<Distribution, Nanoseconds>();
+/** Half of all samples are below it. */
+export const median = cachedQuantile(0.5);
+/** 95% of all samples are below it. */
+export const p95 = cachedQuantile(0.95);
 
-/** Half of all samples are below it. Exact; of a mix to within about a two-hundredth of its samples. */
-export function median(distribution: Distribution): Nanoseconds {
-  if (!medians.has(distribution)) medians.set(distribution, computeMedian(distribution));
-  return medians.get(distribution)!;
+/** Liveness checks read each link's quantile after every fault, and that of a mix takes a sort. */
+function cachedQuantile(share: number): (distribution: Distribution) => Nanoseconds {
+  const known = new WeakMap<Distribution, Nanoseconds>();
+  return (distribution) => {
+    if (!known.has(distribution)) known.set(distribution, quantile(distribution, share));
+    return known.get(distribution)!;
+  };
 }
 
-function computeMedian(distribution: Distribution): Nanoseconds {
-  if (distribution.type !== "mix") return toWhole(inverseOf(distribution)(0.5));
+/** Exact; of a mix to within about a two-hundredth of its samples. */
+function quantile(distribution: Distribution, share: number): Nanoseconds {
+  if (distribution.type !== "mix") return toWhole(inverseOf(distribution)(share));
   const points = partsOf(distribution, 1).flatMap(({ weight, of }) => {
     const inverse = inverseOf(of);
     return Array.from({ length: MIX_QUANTILES }, (_, index) => ({ weight, at: inverse((index + 0.5) / MIX_QUANTILES) }));
   });
   points.sort((a, b) => a.at - b.at);
-  const half = points.reduce((sum, { weight }) => sum + weight, 0) / 2;
+  const wanted = points.reduce((sum, { weight }) => sum + weight, 0) * share;
   let below = 0;
-  const middle = points.find(({ weight }) => (below += weight) >= half);
-  return toWhole(middle === undefined ? 0 : middle.at);
+  const point = points.find(({ weight }) => (below += weight) >= wanted);
+  return toWhole(point === undefined ? 0 : point.at);
 }
 
 /** The parts of a mix, and of mixes in it, by their weights. */

@@ -204,6 +204,24 @@ test.each([
   expect(result!.metrics["catchUp.timeNs"]).toBeGreaterThan(0);
 });
 
+test.each([
+  ["messages", { slow: { nodes: "all", by: "mix(55% 0s 45% 30s)" } }],
+  ["syncs", { diskSlow: { nodes: "all", by: "mix(55% 0s 45% 30s)" } }],
+])("correct Raft need not progress while nearly half of its %s are late, although the median is not", (_, fault) => {
+  const network = { transport: "tcp" };
+  const faults = [{ at: "2s", for: "40s", ...fault }];
+  const result = resultOf({ protocol: "raft", network, workload: { rate: "8/s" }, duration: "100s", faults })!;
+
+  expect(result.metrics["availability"]).toBeLessThan(0.8);
+  expect(result.expectations.find(({ name }) => name === "progress")?.verdict).toBe("pass");
+});
+
+test.each(["slow", "diskSlow"])("a stall still fails after `%s`, once what it delayed has finished", (kind) => {
+  const broken = { ...protocols.raft, ...BUGS.progress(protocols.raft) } as AnyProtocol;
+  const faults = [{ at: "1s", for: "1s", [kind]: { nodes: "all", by: "6s" } }];
+  expect(failuresOf(resultOf({ workload: { rate: "8/s" }, duration: "20s", faults }, broken))).toContain("progress");
+});
+
 test("a throttle that delays no message excuses no stall", () => {
   const broken = { ...protocols.raft, ...BUGS.progress(protocols.raft) } as AnyProtocol;
   const faults = [{ at: "1s", throttle: { nodes: "all", bandwidth: "10Gbps" } }];

@@ -17,6 +17,7 @@ import type { LastWrite } from "../checks/rules/last-write.ts";
 import { undeclaredNewcomers } from "../cluster/liveness/members.ts";
 import { applicabilityAtEnd, observeLiveness } from "../cluster/liveness/observer.ts";
 import type { Period, Periods } from "../cluster/liveness/periods.ts";
+import { lingersUntilNs } from "../cluster/liveness/lingering.ts";
 
 export class ConvergenceGuarantee implements TraceSink {
   readonly takesRoutine = false;
@@ -93,7 +94,8 @@ export class ConvergenceGuarantee implements TraceSink {
   /** The failure, if the replicas' latest divergence has outlasted the deadline within this period. */
   #missedDeadline(period: Period, endName: string, findDifference?: FindDifference): Verdict | undefined {
     const { world } = this.#run;
-    const quietNs = Math.max(period.sinceNs, this.#lastWrite.endedNs(world.now), world.post.transport?.resumesNs ?? 0);
+    const { sinceNs } = period;
+    const quietNs = Math.max(sinceNs, this.#lastWrite.endedNs(world.now), lingersUntilNs(world, sinceNs));
     if (quietNs + this.withinNs > world.now || this.#lastWrite.pending > 0) return undefined;
     // The run's own comparison includes every node that is up, and ends when a client starts to drain the queue.
     const { final } = world.config.workload;

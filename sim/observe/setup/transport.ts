@@ -1,13 +1,8 @@
-/**
- * Adds remarks (notes in a run's report) on the transport, TCP or datagrams, and extends the deadlines of checks by
- * TCP's retransmission backoff.
- */
-import type { Verdict } from "../../check/verdict.ts";
+/** Adds remarks (notes in a run's report) on the transport, TCP or datagrams. */
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import { linksOf } from "../../scenario/cluster/transport.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { isBefore } from "../../scenario/versions/release.ts";
-import { formatDuration } from "../../text/units.ts";
 import type { Run } from "../../run/run.ts";
 import type { Observer } from "../../run/observer.ts";
 
@@ -64,22 +59,3 @@ export function observeTransport(run: Run): Observer | undefined {
  */
 export const datagramRemarks = ({ datagrams: reason, protocol }: Scenario): Remark[] =>
   reason === undefined ? [] : [remark("network.datagrams", protocol.tcp?.transport ?? "tcp", reason)];
-
-/**
- * Runs `check` with the limit `withinNs` and, if it fails, again with a limit extended by TCP's backoff.
- *
- * Suppose that a partition heals at 10 s, and TCP next retransmits at 14 s (`resumesNs`). No protocol can recover
- * before then, so the limit counts from 14 s. If the run ends before that deadline, a failure becomes unknown.
- */
-export function afterBackoff({ world, faults }: Run, withinNs: number, check: (withinNs: number) => Verdict): Verdict {
-  const verdict = check(withinNs);
-  const resumesNs = world.post.transport?.resumesNs ?? 0;
-  const backoffNs = resumesNs - faults.lastChangeNs;
-  if (verdict.verdict !== "fail" || backoffNs <= 0) return verdict;
-
-  const extended = check(withinNs + backoffNs);
-  const why = `TCP backed off for ${formatDuration(backoffNs)} after the last fault, which extends the limit`;
-  const hasDeadlinePassed = resumesNs + withinNs <= world.now;
-  if (extended.verdict !== "fail" || hasDeadlinePassed) return { ...extended, detail: `${extended.detail} (${why})` };
-  return { ...extended, failure: undefined, verdict: "unknown", detail: `${why} beyond the end of the run` };
-}

@@ -22,7 +22,9 @@ export function worsenDisks(world: FaultWorld, fault: ActiveFault, struck: Struc
 /** The disks are in order again, and nodes that stopped of an error start again. */
 export function mendDisks(world: FaultWorld, fault: ActiveFault, struck: Struck): void {
   for (const index of struck.nodes) {
-    world.simulated(index).storage.mend(fault.id);
+    const { storage } = world.simulated(index);
+    world.noteLingering(storage.slowSyncEndNs(fault.id));
+    storage.mend(fault.id);
     world.node(index).releaseDown(fault.id);
   }
 }

@@ -15,6 +15,7 @@ export const slow: FaultDefinition = {
     eachDirection(struck, (from, to) => world.network.worsen({ fault: fault.id, stream: fault.streamName, type: "slow", by }, from, to));
   },
   end(world, fault) {
+    world.noteLingering(world.network.lastArrivalNs(fault.id));
     world.network.mend(fault.id);
   },
 };

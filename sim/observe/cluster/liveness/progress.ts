@@ -8,7 +8,7 @@ import { formatInstant } from "../../../explain/index.ts";
 import type { Run } from "../../../run/run.ts";
 import type { LivenessVerdict } from "../../../scenario/outcome/expectations.ts";
 import type { TraceEvent } from "../../../trace/event.ts";
-import { afterBackoff } from "../../setup/transport.ts";
+import { afterLingering, lingersUntilNs } from "./lingering.ts";
 import type { Change, Period, Periods } from "./periods.ts";
 
 const APPLIES = { type: "applies" } as const;
@@ -65,7 +65,8 @@ export class ProgressInPeriods {
   /** A violation in the last period, or else the first in an earlier one, or else the verdict on the last. */
   verdict(): LivenessVerdict {
     const { applicability, clients, sinceNs } = this.#period!;
-    const verdict = afterBackoff(this.#run, this.#withinNs, (withinNs) => this.#check(withinNs, this.#run.world.now));
+    const check = (withinNs: number): Verdict => this.#check(withinNs, this.#run.world.now);
+    const verdict = afterLingering(this.#run, this.#withinNs, check, sinceNs);
     const failsAtEnd = verdict.verdict === "fail" && applicability.type === "applies";
     if (!failsAtEnd && this.#violation !== undefined) return { verdict: this.#violation, applicability: APPLIES };
 
@@ -88,9 +89,8 @@ export class ProgressInPeriods {
     // A fault that ends with the run is like one that never ends.
     if (change.time >= world.endNs) return;
 
-    // TCP may still back off from an earlier period.
-    const backoffNs = Math.max(0, (world.post.transport?.resumesNs ?? 0) - ended.sinceNs);
-    const withinNs = this.#withinNs + backoffNs;
+    // A fault of an earlier period may still have delayed the cluster.
+    const withinNs = this.#withinNs + Math.max(0, lingersUntilNs(world, ended.sinceNs) - ended.sinceNs);
     if (ended.isBinding && untilNs - ended.sinceNs >= withinNs && this.#violation === undefined) {
       const verdict = this.#check(withinNs, untilNs, /* isInterim */ true);
       if (verdict.verdict === "fail") this.#violation = verdict;

@@ -1,8 +1,11 @@
 /**
  * The thresholds up to which a link, a CPU, a disk or a clock is *sound*, so that it excuses no violation of a liveness
  * guarantee. Anything worse has a *flaw*. Settings and faults count alike.
+ *
+ * A link's or a disk's delay is its p95, not its median. An operation waits for several messages and syncs, and on an
+ * ordered link one late message holds back all that follow. So a quarter of them arriving 30 s late stops a cluster.
  */
-import { median } from "../../../kernel/distribution.ts";
+import { p95 } from "../../../kernel/distribution.ts";
 import { formatTime } from "../../../text/units.ts";
 import type { World } from "../../../world/world.ts";
 
@@ -40,7 +43,7 @@ export function nodeFlaw(world: World, node: number, limitNs: number): string | 
   const { id, cpu, storage, clockRate } = world.simulated(node);
   if (cpu.serviceNs > limitNs) return `${id} takes more than ${limitText(limitNs)} for a message`;
   if (storage.addedNs === Infinity) return `the disk of ${id} is stalled, full or failing`;
-  if (median(world.config.disk.sync) + storage.addedNs > limitNs) {
+  if (p95(world.config.disk.sync) + storage.addedNs > limitNs) {
     return `the disk of ${id} takes more than ${limitText(limitNs)} for a sync`;
   }
   if (Math.abs(clockRate - 1) > MAX_DRIFT) return `the clock of ${id} is more than ${100 * MAX_DRIFT}% fast or slow`;

@@ -1,0 +1,44 @@
+/**
+ * A fault can go on delaying a cluster after it has ended, and a deadline counts only from when that is over. Suppose
+ * that a partition heals at 10 s, and TCP next retransmits at 14 s. No protocol can recover before then. The same holds
+ * for a message or a sync that began under a fault of 30 s delay: it still takes its 30 s.
+ */
+import type { Verdict } from "../../../check/verdict.ts";
+import type { Run } from "../../../run/run.ts";
+import { formatDuration } from "../../../text/units.ts";
+import type { World } from "../../../world/world.ts";
+
+const backoffEndNs = ({ post }: World): number => post.transport?.resumesNs ?? 0;
+
+/** A fault that ended after `sinceNs` was harmless, or it would have started a later period. It postpones nothing. */
+function lastDelayEndNs({ lingering }: World, sinceNs: number): number {
+  const earlier = lingering.filter(({ faultEndNs }) => faultEndNs <= sinceNs);
+  return earlier.reduce((endNs, { untilNs }) => Math.max(endNs, untilNs), 0);
+}
+
+/** Until when the faults before a period delay anything in it. */
+export const lingersUntilNs = (world: World, sinceNs: number): number =>
+  Math.max(backoffEndNs(world), lastDelayEndNs(world, sinceNs));
+
+/**
+ * Runs `check` with the limit `withinNs`, which it counts from `sinceNs`. If it fails, it runs again with a limit that
+ * is longer by the time for which faults lingered. If the run ends before that deadline, a failure becomes unknown.
+ */
+export function afterLingering(
+  { world, faults }: Run,
+  withinNs: number,
+  check: (withinNs: number) => Verdict,
+  sinceNs = faults.lastChangeNs,
+): Verdict {
+  const verdict = check(withinNs);
+  const backoffNs = backoffEndNs(world) - faults.lastChangeNs;
+  const addedNs = Math.max(backoffNs, lastDelayEndNs(world, sinceNs) - sinceNs);
+  if (verdict.verdict !== "fail" || addedNs <= 0) return verdict;
+
+  const extended = check(withinNs + addedNs);
+  const cause = addedNs === backoffNs ? "TCP backed off" : "a delayed message or sync was in progress";
+  const why = `${cause} for ${formatDuration(addedNs)} after the last fault, which extends the limit`;
+  const hasDeadlinePassed = lingersUntilNs(world, sinceNs) + withinNs <= world.now;
+  if (extended.verdict !== "fail" || hasDeadlinePassed) return { ...extended, detail: `${extended.detail} (${why})` };
+  return { ...extended, failure: undefined, verdict: "unknown", detail: `${why} beyond the end of the run` };
+}
