@@ -63,8 +63,12 @@ const END = { ofWalks: "100d", ofTemplate: "101d" };
 const ONLY_INVARIANTS = { expect: { invariants: true } };
 
 export function aimedCluster(generation: Generation, seed: number, dice: Dice, load: LoadData): AimedCluster {
-  const { context, base: generated } = generateBase(forWalks(generation, dice), seed, 0);
-  const ownFaults = ownFaultsOf(context, dice);
+  const walkGeneration = forWalks(generation, dice);
+  const { context, base: generated } = generateBase(walkGeneration, seed, 0);
+  // A protocol that lists values for its options wrote its actions for those, and its defaults may not survive them.
+  const choseDefaults = walkGeneration.defaultOptions === true && generation.defaultOptions !== true;
+  const takesActions = !choseDefaults || context.swarm.options === undefined;
+  const ownFaults = ownFaultsOf(context, dice, takesActions);
   const plain = dice.chance(PLAIN_SHARE)
     ? withPlainEnvironment(context, generated, dice)
     : withoutLoss(context, generated);
@@ -152,8 +156,9 @@ function withPlainEnvironment({ stated, timescaleMs, exact = [] }: RunContext, b
 }
 
 /** The faults and commands that the protocol's `plan` needs, and in half of the clusters one of its `actions`. */
-function ownFaultsOf({ swarm, plan, options, nodes, timescaleMs, allows }: RunContext, dice: Dice): Fields[] {
-  const names = Object.keys(swarm.actions ?? {}).filter((name) => name !== "twin" && allows(name));
+function ownFaultsOf(context: RunContext, dice: Dice, takesActions: boolean): Fields[] {
+  const { swarm, plan, options, nodes, timescaleMs, allows } = context;
+  const names = Object.keys(swarm.actions ?? {}).filter((name) => takesActions && name !== "twin" && allows(name));
   const chosen = names.length > 0 && dice.chance(0.5) ? swarm.actions![dice.pick(names)] : undefined;
 
   const untilMs = Math.min(Math.ceil(timescaleMs * dice.pick([4, 8, 14])), plan.faultsEndMs ?? Infinity);

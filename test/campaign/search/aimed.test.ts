@@ -3,9 +3,15 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
+import { protocols } from "../../../protocols/index.ts";
 import type { HuntResult } from "../../../sim/app/hunt/result.ts";
+import { aimedCluster } from "../../../sim/campaign/aim/cluster.ts";
 import { aimedTurn } from "../../../sim/campaign/search/aimed.ts";
 import { featuresNeededBy } from "../../../sim/campaign/swarm/allowance.ts";
+import { generationOf, swarmPlan } from "../../../sim/campaign/swarm/plan.ts";
+import { Stream } from "../../../sim/kernel/stream.ts";
+import { loadFor } from "../../../sim/scenario/load.ts";
+import { Dice } from "../../../sim/scenario/random/dice.ts";
 import leastFinds from "../../bench/reach/least.json" with { type: "json" };
 import { slow } from "../../cases.ts";
 import { emptyFolder, splitbrain } from "../../cli/cli.ts";
@@ -55,6 +61,20 @@ test("a second copy of a client's request counts as a retry", () => {
   const copy = (from: string) => featuresNeededBy({ clog: { from, to: "n1", copy: true } }, ["c1"]);
   expect(copy("c1")).toContain("retries");
   expect(copy("n2")).not.toContain("retries");
+});
+
+test("Kafka's lossy restarts meet the options that it lists, and never its default of one in-sync replica", () => {
+  const generation = generationOf(swarmPlan("kafka", protocols), protocols);
+  const load = (data: object) => loadFor(protocols.kafka!, JSON.stringify(data), "s.yaml");
+  const clusters = [...Array(40).keys()].map((seed) =>
+    aimedCluster(generation, seed, new Dice(new Stream(`${seed}`)), load),
+  );
+  const minimumOf = ({ context }: (typeof clusters)[number]) => context.options["minInsyncReplicas"];
+  const withCrashes = clusters.filter(({ base }) => base.faults?.some((fault) => "crash" in fault));
+
+  expect(clusters.map(minimumOf)).toContain(1);
+  expect(withCrashes.length).toBeGreaterThan(0);
+  expect(withCrashes.map(minimumOf)).not.toContain(1);
 });
 
 test.each([2, 3, 4, 8])("each of %i shards has aimed walks", (shards) => {
