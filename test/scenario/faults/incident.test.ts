@@ -43,6 +43,9 @@ describe("a scenario that stands for a public outage", () => {
   test("fails where the cure does not help", () => {
     const result = run({
       ...scenario,
+      // The last slow message arrives by 17.6 s, and the deadline of `progress` counts from then.
+      duration: "25s",
+      workload: { ...scenario.workload, until: "22s" },
       incident: { ...incident, cure: { "options.compareWhenWriting": false }, cured: { invariants: true } },
     });
     const { verdict, expectations, cured } = result;
