@@ -7,8 +7,8 @@ import { isNightly } from "../cases.ts";
 import { ROOT } from "../house/source.ts";
 
 /** The commit and the version of the previous release. Change them after a release, and empty corrected.json. */
-const PREVIOUS = "70403520e";
-export const PREVIOUS_VERSION = "0.18.0";
+const PREVIOUS = "6d6564b7f";
+export const PREVIOUS_VERSION = "0.19.0";
 
 /** Returns its folder. It is built once, with today's `node_modules`. */
 export function previousRelease(): string {
