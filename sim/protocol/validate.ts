@@ -29,6 +29,8 @@ export interface OptionProblem {
   readonly message: string;
   /** How to fix it. */
   readonly hint?: string | undefined;
+  /** For bundled protocols: 19 if Splitbrain 0.19 added this error. It is a warning in what earlier releases wrote. */
+  readonly since?: number | undefined;
 }
 
 /** What else `validate` may need to know of a scenario. */

@@ -14,7 +14,7 @@ export type Derivation =
 
 const DROPPED_BY: { readonly [key: string]: readonly Derivation[] } = {
   version: ["compared"],
-  writtenBy: ["shrunk", "shrunkUnmonitored", "live", "compared"],
+  writtenBy: ["compared"],
   name: ["compared"],
   description: ["live", "compared"],
   catches: ["live", "compared"],

@@ -6,7 +6,7 @@ import { run } from "../runs.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { InputError } from "../../sim/scenario/reading/diagnostics.ts";
 import { readRoundTrips } from "../../sim/scenario/regions/read.ts";
-import { fromLink, stamped, toLink } from "../../sim/scenario/versions/release.ts";
+import { fromLink, toLink } from "../../sim/scenario/versions/release.ts";
 import { linkConfig } from "../../sim/world/network/link.ts";
 import { cases } from "../cases.ts";
 
@@ -157,8 +157,6 @@ describe("traps", () => {
   const all = { ...two, "ireland-tokyo": "102ms" };
   test.each([
     [{ nodes: THREE, network: { latency: "1ms", zones: two } }, "no latency between ireland and tokyo"],
-    [{ nodes: THREE, network: { zones: two }, writtenBy: "0.18.0" }, "no latency between ireland and tokyo"],
-    [{ nodes: 3, network: { regions: "aws" }, writtenBy: "0.18.0" }, "3 nodes without a region"],
     [
       { nodes: THREE, network: { zones: two, links: [{ from: "ireland-1", to: "tokyo-1", latency: "9ms" }] } },
       undefined,
@@ -191,11 +189,6 @@ describe("traps", () => {
     const text = JSON.stringify({ protocol: "lww-register", nodes: THREE, network: { zones: two } });
     expect(parseScenario(fromLink(`${text}\n#defaults=0.18`), context).world.network.zones).toHaveLength(2);
     expect(() => parseScenario(fromLink(toLink(text)), context)).toThrow("has no latency");
-  });
-
-  test("a file that is derived from an earlier release's states the latency of its missing pair", () => {
-    const old = scenario({ nodes: THREE, network: { zones: two }, writtenBy: "0.18.0" });
-    expect(parseScenario(stamped(old.source), context).world.network).toEqual(old.world.network);
   });
 
   test("a placement may leave a zone empty, but a misspelt zone is refused", () => {

@@ -14,7 +14,7 @@ import { UsageError } from "../../input/usage-error.ts";
 import { slugOf } from "../../text/slug.ts";
 import type { Caller } from "../caller.ts";
 import { prepareFolder, writeWhole } from "../files/output.node.ts";
-import { explicitText } from "../files/scenario-file.node.ts";
+import { savedText } from "../files/scenario-file.node.ts";
 import type { CampaignSettings } from "../hunt/settings.ts";
 import { loadSource, type LoadOptions } from "../load/load-scenario.node.ts";
 import { located, plannedModules, type LoadedScenario } from "../load/loaded.ts";
@@ -50,14 +50,22 @@ function writeResults(assessment: Assessment, loaded: LoadedScenario, usual: str
   prepareFolder(base, "masked");
   const rows = assessment.rows.map((row) => {
     const file = join(base, `${row.name}.yaml`);
-    writeWhole(file, explicitText({ source: row.scenario, file }, loaded.folder, base), "a row's scenario");
+    writeWhole(
+      file,
+      savedText({ ...loaded.scenario, source: row.scenario, file }, loaded.folder, base),
+      "a row's scenario",
+    );
     return { ...row, file };
   });
   const cluster = assessment.clusterScenario === undefined ? undefined : `${base}.yaml`;
   if (cluster) {
     writeWhole(
       cluster,
-      explicitText({ source: assessment.clusterScenario!, file: cluster }, loaded.folder, dirname(base)),
+      savedText(
+        { ...loaded.scenario, source: assessment.clusterScenario!, file: cluster },
+        loaded.folder,
+        dirname(base),
+      ),
       "the cluster's scenario",
     );
   }

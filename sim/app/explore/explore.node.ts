@@ -11,8 +11,7 @@ import { loadSource, type LoadOptions } from "../load/load-scenario.node.ts";
 import { findScenario } from "../load/namesake.node.ts";
 import { prepareFolder, RunFiles, writeWhole } from "../files/output.node.ts";
 import { searchWithin, type Limits } from "./search.node.ts";
-import { stamped } from "../../scenario/versions/release.ts";
-import { explicitText } from "../files/scenario-file.node.ts";
+import { savedText } from "../files/scenario-file.node.ts";
 import { located, type LoadedScenario } from "../load/loaded.ts";
 import { runAlone } from "../run/run.ts";
 import { slugOf } from "../../text/slug.ts";
@@ -74,7 +73,7 @@ async function withFiles(
   const usual = `${slugOf([slug ?? explored.name, explored.mutant ?? ""].join(" "))}.${result.stuck === undefined ? "counterexample" : "stuck"}`;
   const name = basename(freeName(join(folder, usual), [".yaml", ".trace", ".history.jsonl"]));
   const path = join(folder, `${name}.yaml`);
-  const scenario = stamped(explicitText({ source: counterexample.scenario, file: path }, from, folder));
+  const scenario = savedText({ ...explored, source: counterexample.scenario, file: path }, from, folder);
   const text = `# Found by \`splitbrain explore\`. Run this file with \`splitbrain run\` to reproduce the failure.\n${scenario}`;
   writeWhole(path, text, "the counterexample");
   const loaded = await loadSource(

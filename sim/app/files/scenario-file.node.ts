@@ -7,14 +7,20 @@ import { ScenarioDocument } from "../../scenario/reading/document.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { hasServices } from "../../scenario/services/compose.ts";
 import { modulePathIn } from "../../scenario/services/state.ts";
+import { stamped } from "../../scenario/versions/release.ts";
 import { slugOf } from "../../text/slug.ts";
 
-/** A scenario's text for a file in `folder`. The paths of the user's modules are made relative to that folder. */
-export function explicitText(
-  { source, file }: Pick<Scenario, "source" | "file">,
-  from: string,
-  folder: string,
-): string {
+type Saved = Pick<Scenario, "source" | "file" | "neededRelease">;
+
+/**
+ * The text of every scenario that a command saves in `folder`. It records its release, so that later releases open it
+ * with the same meaning. `from` is where its paths start now.
+ */
+export const savedText = (scenario: Saved, from: string, folder: string): string =>
+  stamped(movedText(scenario, from, folder), scenario.neededRelease);
+
+/** Makes the paths of the user's modules relative to `folder`. */
+function movedText({ source, file }: Saved, from: string, folder: string): string {
   const document = new ScenarioDocument(source, file);
   const modules = ["protocol", "model", "invariants"]
     .map((key) => [key, document.yaml.getIn(modulePathIn(document, key))] as const)

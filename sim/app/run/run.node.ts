@@ -10,7 +10,7 @@
 import type { Caller } from "../caller.ts";
 import { prepareFolder, RunFiles, type Texts } from "../files/output.node.ts";
 import { withOwnName } from "../files/own-name.node.ts";
-import { explicitText, fileName } from "../files/scenario-file.node.ts";
+import { savedText, fileName } from "../files/scenario-file.node.ts";
 import { located, type LoadedScenario } from "../load/loaded.ts";
 import type { Budget } from "./budget.node.ts";
 import { runScenario } from "./run.ts";
@@ -166,7 +166,7 @@ function scenarioTexts(loaded: LoadedScenario, folder: string, hasTrace: boolean
   const hasRandomFaults = loaded.scenario.random !== undefined;
   if (hasTrace && !hasRandomFaults) return {};
 
-  const text = explicitText(loaded.scenario, loaded.folder, folder);
+  const text = savedText(loaded.scenario, loaded.folder, folder);
   return { ...(!hasTrace && { scenario: text }), ...(hasRandomFaults && { schedule: text }) };
 }
 

@@ -6,7 +6,7 @@
 import type { Fingerprint } from "../../trace/fingerprints.ts";
 import { parseDocument } from "yaml";
 import { equal } from "../../data/equal.ts";
-import { isBefore } from "../../scenario/versions/release.ts";
+import { isEarlier } from "../../scenario/versions/release.ts";
 import { withoutPrefixes } from "../../scenario/versions/prefixed-names.ts";
 import { Digest } from "../../data/digest.ts";
 import type { CampaignPlan, Outcome, PlannedModule } from "../jobs/job.ts";
@@ -132,7 +132,7 @@ export function readJournal(lines: Iterable<string>, name: string): Journal {
 
 function headerOf(entry: JournalEntry | undefined, name: string): JournalHeader {
   if (entry === undefined || !("journal" in entry)) throw new JournalError(`${name} is not a journal of a hunt or sweep, or its first line is damaged`);
-  const plan = isBefore(entry.program, 19) ? { ...entry.plan, storedBy: entry.program } : entry.plan;
+  const plan = isEarlier(entry.program) ? { ...entry.plan, storedBy: entry.program } : entry.plan;
   // The first release could run a guided hunt. It resumes like any other.
   const steering = entry.steering === "guided" ? undefined : entry.steering;
   if (entry.journal <= JOURNAL_VERSION) return { ...entry, plan, steering };

@@ -25,7 +25,7 @@ import type { TestRun } from "./report.ts";
 import { nemesisFaults, randomFaults, scenarioText } from "./scenario.ts";
 import { settingsOf, type Settings } from "./settings.ts";
 import { Statistics } from "./statistics.ts";
-import { fileName } from "../../app/files/scenario-file.node.ts";
+import { fileName, savedText } from "../../app/files/scenario-file.node.ts";
 import { runOnce } from "../load/subject.ts";
 import { slugOf } from "../../text/slug.ts";
 import { logPrinters } from "../run/scenario.ts";
@@ -93,7 +93,8 @@ function writeScenario(given: Settings, args: Args, seed: number, faults: readon
     minDurationMs,
   });
   const protocol = maelstromProtocol(settings.name);
-  const text = inNewestForm(generated, (candidate) => loadFor(protocol, candidate));
+  const source = inNewestForm(generated, (candidate) => loadFor(protocol, candidate));
+  const text = savedText({ source, file: `${name}.yaml` }, folder, folder);
   const hint = "Choose another folder with --out.";
   writeWhole(join(folder, `${name}.mjs`), `${module.join("\n")}\n`, "the module", hint);
   writeWhole(join(folder, `${name}.yaml`), text, "the scenario", hint);

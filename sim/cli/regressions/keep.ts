@@ -5,6 +5,7 @@
  */
 import { existsSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
+import { parseDocument } from "yaml";
 import { maskedFailureFile } from "../../app/secrets/scenario.ts";
 import { protocolOf } from "../../scenario/parse.ts";
 import type { Args } from "../command.ts";
@@ -18,13 +19,14 @@ import { createFiles } from "../../app/files/new-files.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { programName, shellQuoted } from "../../platform/program.ts";
 import { KEPT_FOLDER } from "../../platform/folders.ts";
-import { explicitText } from "../../app/files/scenario-file.node.ts";
+import { savedText } from "../../app/files/scenario-file.node.ts";
 import { projectRoot } from "../../app/load/project.node.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
 import { applyOverrides } from "../../scenario/reading/overrides.ts";
 import { explicitTransport } from "../../scenario/cluster/transport.ts";
 import { withSettings as withOverrides } from "../../scenario/versions/explicit.ts";
+import { releaseByName, releaseIn } from "../../scenario/versions/release.ts";
 import { parseOverride } from "../load/options.ts";
 import { withConfigurationPaths } from "./configuration-paths.ts";
 import { originalOf } from "./originals.ts";
@@ -117,7 +119,9 @@ async function copyOf(source: ScenarioSource, path: string, home: string, args: 
   const folder = dirname(path);
   // Remove the `# source:` comment, whose path starts at the old folder.
   const written = withSettings(source.text.replace(/^# source: .*\r?\n/m, ""), file, args);
-  const moved = explicitText({ source: written, file }, home, folder);
+  // The text is copied as it is, so it keeps the defaults of the release that wrote it.
+  const neededRelease = releaseIn(parseDocument(written), written) ?? releaseByName(file);
+  const moved = savedText({ source: written, file, neededRelease }, home, folder);
   const withFiles = withConfigurationPaths(moved, home, folder);
   const text = withFiles ?? moved;
 

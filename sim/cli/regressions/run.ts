@@ -22,8 +22,7 @@ import { KEPT_FOLDER } from "../../platform/folders.ts";
 import { variationOf } from "./nearby.ts";
 import { attemptRemarks, keptLines, summaryLine, type Attempt, type Kept } from "./report.ts";
 import { runVariations } from "./variations.ts";
-import { stamped } from "../../scenario/versions/release.ts";
-import { explicitText } from "../../app/files/scenario-file.node.ts";
+import { savedText } from "../../app/files/scenario-file.node.ts";
 import type { LoadedScenario } from "../../app/load/loaded.ts";
 import { probeInvariants } from "../../app/run/run.node.ts";
 import { simulate } from "../../app/run/simulate.node.ts";
@@ -95,7 +94,7 @@ function saveVariation({ scenario, folder: from }: LoadedScenario, file: string,
   const folder = args.text("out") ?? DEFAULT_FOLDER;
   const path = join(folder, `${basename(file).replace(/\.ya?ml$/, "")}-nearby.failure.yaml`);
   prepareFolder(folder, "masked");
-  const text = stamped(explicitText(scenario, from, folder));
+  const text = savedText(scenario, from, folder);
   return writeWhole(path, text, "the variation", "Choose another folder with --out.");
 }
 

@@ -81,11 +81,11 @@ export function checkOptions(file: ScenarioFile, protocol: AnyProtocol, reader: 
   const finalOptions = optionsIn(regions, protocol, withPresets(protocol, options, reader), reader.warnings);
   const problems = optionProblems(protocol, finalOptions, clusterOf(file, reader, regions), setup);
 
-  for (const { option, severity, message, hint } of problems) {
+  for (const { option, severity, message, hint, since } of problems) {
+    const spot = reader.spotOf(...enclosingPaths(option), "nodes", "roles", "options", "protocol");
     if (severity === "warning") reader.warnings.push(hint === undefined ? message : `${message}; ${hint}`);
-    else {
-      reader.report(reader.spotOf(...enclosingPaths(option), "nodes", "roles", "options", "protocol"), message, hint);
-    }
+    else if (since === undefined) reader.report(spot, message, hint);
+    else reader.reportSince(since, spot, message, hint);
   }
 }
 

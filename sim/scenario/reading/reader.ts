@@ -9,6 +9,7 @@ import { extent, isEmpty, textStart } from "./spot.ts";
 import type { Preset } from "../../protocol.ts";
 import type { Relatives } from "../protocol/relatives.ts";
 import { defaultsIn, type Defaults } from "../versions/defaults.ts";
+import { isBefore } from "../versions/release.ts";
 
 /** One reader for each shape: the value that is held, or undefined where it is wrong, which it has noted. */
 export type Readers = { readonly [Type in FileShape["type"]]: (shape: ShapeOf<Type>, spot: Spot, reader: Reader) => unknown };
@@ -23,11 +24,18 @@ export interface Selected {
   readonly role?: string;
 }
 
+/** An error under one of these keys would leave a check unevaluated, so no release is excused from it. */
+const NAMES_CHECKS = /^(expect|invariants|sometimes|guarantees)\b/;
+
 export class Reader {
   readonly document: ScenarioDocument;
   readonly diagnostics: Diagnostic[] = [];
   /** Shown in the report of the run; they do not reject the scenario. */
   readonly warnings: string[] = [];
+  /** The release that wrote the scenario, or undefined if a user did. */
+  readonly release: string | undefined;
+  /** The input errors that are only warnings, because they are newer than that release. */
+  readonly excused: string[] = [];
   readonly selected: Selected[] = [];
   /** The metrics that the file names, to be checked against its slices once those are known. */
   readonly metrics: { readonly spot: Spot; readonly name: string }[] = [];
@@ -41,7 +49,8 @@ export class Reader {
   readonly #keys = new Map<string, Spot>();
   #count = 0;
 
-  constructor(document: ScenarioDocument, readers: Readers) {
+  constructor(document: ScenarioDocument, readers: Readers, release?: string) {
+    this.release = release;
     this.document = document;
     this.#readers = readers;
   }
@@ -53,7 +62,7 @@ export class Reader {
 
   /** Returns a function that forgets what has been noted since. */
   checkpoint(): () => void {
-    const lists: unknown[][] = [this.diagnostics, this.warnings, this.selected, this.metrics, this.zones];
+    const lists: unknown[][] = [this.diagnostics, this.warnings, this.excused, this.selected, this.metrics, this.zones];
     const saved = lists.map((list) => [...list]);
     return () => lists.forEach((list, at) => list.splice(0, list.length, ...saved[at]!));
   }
@@ -114,6 +123,18 @@ export class Reader {
     if (from === to && key !== undefined) [at, [from, to]] = [key, extent(key.node)];
     const diagnostic = at.source.diagnostic(from, to, message, hint);
     this.diagnostics.push(isEmpty(spot) ? { ...diagnostic, lacksValue: true } : diagnostic);
+    return undefined;
+  }
+
+  /**
+   * Notes an input error that the release 0.`minor` added. What an earlier release wrote must still open, so there it
+   * is a warning, and the caller must leave the scenario fit to run. Use this for every new error of a scenario that
+   * used to run.
+   */
+  reportSince(minor: number, spot: Spot, message: string, hint?: string): undefined {
+    if (!isBefore(this.release, minor) || NAMES_CHECKS.test(spot.path)) return this.report(spot, message, hint);
+
+    this.excused.push(`${message} (an input error since 0.${minor}, but ${this.release} wrote this scenario)`);
     return undefined;
   }
 

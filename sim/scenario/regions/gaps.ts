@@ -6,17 +6,15 @@ import { regionOf } from "../../kernel/region.ts";
 import { countOf } from "../../text/units.ts";
 import { isAt, placesOf, type Places } from "../cluster/network.ts";
 import type { ScenarioFile } from "../file.ts";
-import type { Override } from "../reading/overrides.ts";
 import type { Reader } from "../reading/reader.ts";
 import type { End } from "../values/ends.ts";
-import { GAPS_REJECTED_SINCE, isBefore, releaseOf } from "../versions/release.ts";
 import { hasLatency, occupiedZones, pairsAmong, pairsText, type Pair } from "./pairs.ts";
 
 /** `us-east-1` or `europe-west4`, with or without a zone after it. */
 const CLOUD_REGION = /^[a-z]+-(gov-)?(north|south|east|west|central)+-?\d+/;
 
-/** The default of `network.latency` in the releases that allowed gaps. */
-const EARLIER_LATENCY = "lognormal(1ms 5ms)";
+/** Before 0.19, a gap took `network.latency`. */
+const GAPS_REJECTED_SINCE = 19;
 
 export const areCloudRegions = (pair: Pair): boolean =>
   new Set(pair.flatMap((zone) => CLOUD_REGION.exec(zone)?.[0] ?? [])).size > 1;
@@ -24,12 +22,10 @@ export const areCloudRegions = (pair: Pair): boolean =>
 /** Two zones of one region, such as `eu-a` and `eu-b`, are close enough for the default latency. */
 export const areApart = (pair: Pair): boolean => regionOf(pair[0]) !== regionOf(pair[1]) || areCloudRegions(pair);
 
-/** `storedBy` is the release that wrote the trace or journal which holds the scenario. */
-export function checkGeography(file: ScenarioFile, clients: number, reader: Reader, storedBy?: string): void {
+export function checkGeography(file: ScenarioFile, clients: number, reader: Reader): void {
   const { regions, zones } = file.network ?? {};
   // A misspelt zone would be reported twice.
   if ((regions ?? zones) === undefined || reader.diagnostics.length > 0) return;
-  if (isBefore(releaseOf(file, reader.document.source.text) ?? storedBy, GAPS_REJECTED_SINCE)) return;
 
   const places = placesOf(file, clients, reader);
   if (regions === undefined) checkPairs(file, places, reader);
@@ -46,7 +42,8 @@ function checkNodesPlaced({ newcomers = 0 }: ScenarioFile, { names, nodes, zones
   const hint = isNewcomer
     ? `start the name of a node that joins with its region, as in ${zones[0]}-${nodes}`
     : `in \`${key}\`, write regions in place of a number, such as \`{ us-east-1: 2, eu-west-1: 1 }\``;
-  reader.report(
+  reader.reportSince(
+    GAPS_REJECTED_SINCE,
     reader.keyAt("network.regions") ?? reader.root(),
     `\`network.regions\` cannot place ${unplaced[0]}${others}: every node needs a region`,
     hint,
@@ -57,18 +54,12 @@ function checkPairs(file: ScenarioFile, places: Places, reader: Reader): void {
   const missing = missingPairs(file, places, reader);
   if (missing.length === 0) return;
 
-  reader.report(
+  reader.reportSince(
+    GAPS_REJECTED_SINCE,
     reader.keyAt("network.zones") ?? reader.root(),
     `\`network.zones\` has no latency ${pairsText(missing)}`,
     `add \`${missing[0]!.join("-")}: 40ms\`, or set \`network.latency\` for every pair that is not listed`,
   );
-}
-
-/** States the latency that an earlier release gave the missing pairs, so that a file derived from its own is valid. */
-export function explicitLatency(file: ScenarioFile, clients: number, reader: Reader): Override[] {
-  if (file.network?.zones === undefined || file.network.regions !== undefined) return [];
-  const missing = missingPairs(file, placesOf(file, clients, reader), reader);
-  return missing.length === 0 ? [] : [{ path: "network.latency", value: EARLIER_LATENCY }];
 }
 
 function missingPairs(file: ScenarioFile, places: Places, reader: Reader): Pair[] {
