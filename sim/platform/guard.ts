@@ -1,6 +1,8 @@
 import { ambientBytes, ambientFraction, ambientNow, ambientUuid, clearAmbient } from "../protocol/ambient.ts";
 import { AT_ONCE, ForbiddenError, PROMISE } from "../runtime/forbidden.ts";
 import { cloneable, setCloningScope } from "../runtime/invariants/cloning.ts";
+import { setScopeReader } from "../runtime/invariants/outer-names.ts";
+import { scopesOf } from "./scopes.ts";
 
 const CLOCK = "use ctx.now, this node's own clock";
 const CHANCE = "for randomness, use ctx.pick, or ctx.setTimer with a range";
@@ -107,6 +109,8 @@ setCloningScope((evaluate) => {
     undo.pop()?.();
   }
 });
+
+setScopeReader((code) => withMachine(() => scopesOf(code)));
 
 /** A Date that can be made of a given time and not of the present one. */
 function withoutNow(real: DateConstructor): DateConstructor {

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { serialize } from "node:v8";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { defineInvariant, explore, Log, protocols, run, SortedMap, type Invariant } from "../../sim/index.ts";
-import { callsOutside, readsOutside, storesOutside } from "../../sim/runtime/invariants/outer-names.ts";
+import { readsOutside, storesOutside } from "../../sim/runtime/invariants/outer-names.ts";
 
 beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => undefined));
 afterEach(() => void vi.restoreAllMocks());
@@ -138,12 +138,12 @@ test("an outer variable neither hides a violation nor causes one", () => {
   ).toEqual(["fail"]);
 });
 
-test("a misspelled field is unknown next to a constant, and gets a warning in a helper for a bundled protocol", () => {
+test("a misspelled field is unknown next to a constant, and in a helper", () => {
   const direct = mine((node) => node.steps.every((step: any) => step === IDLE && !step.phaze));
   expect(resultOf(custom, direct)).toEqual(["unknown"]);
   const isOld = (entry: any): boolean => entry.trem < 5;
   const indirect = mine((node) => !node.log.some(isOld));
-  expect(resultOf("raft", indirect)).toEqual(["pass", expect.stringContaining("`log[…].trem`")]);
+  expect(resultOf("raft", indirect)).toEqual(["unknown"]);
 });
 
 test("an entry in an outer variable keeps its identity through a long run", () => {
@@ -176,10 +176,10 @@ test.each<[string, string[]]>([
   ["Math.max.bind(null)", ["reads"]],
   ["(node) => void seen++", ["reads", "stores"]],
   ["({ log }) => (first[0] ??= log)", ["reads", "stores"]],
-  ["({ log }) => log.every((entry) => keep(entry))", ["reads", "calls"]],
-  ["({ log }) => { const alias = kept; alias.push(log); }", ["reads", "stores", "calls"]],
+  ["({ log }) => log.every((entry) => keep(entry))", ["reads"]],
+  ["({ log }) => { const alias = kept; alias.push(log); }", ["reads", "stores"]],
 ])("what %s does outside", (source, expected) => {
   const code = new Function(`return ${source}`)();
-  const tests = { reads: readsOutside, stores: storesOutside, calls: callsOutside };
+  const tests = { reads: readsOutside, stores: storesOutside };
   expect(Object.entries(tests).flatMap(([name, holds]) => (holds(code) ? name : []))).toEqual(expected);
 });

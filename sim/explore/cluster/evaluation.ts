@@ -1,5 +1,6 @@
 /** Shows one step to one invariant. */
 import type { Invariant, View } from "../../protocol.ts";
+import { isClusterWide, readsOthers } from "../../protocol/invariants/check-record.ts";
 import { isNoTime, noTime } from "../../protocol/invariants/no-time.ts";
 import { dispatch, hasHook, type Occasion } from "../../runtime/invariants/dispatch.ts";
 import { copyMemory } from "../../runtime/invariants/memory.ts";
@@ -81,7 +82,11 @@ export function evaluate(setup: Setup, call: Call, conditions: Conditions): Eval
       time: noTime,
     };
     examined?.observe(name, seen.now);
-    result.isViolated = isViolated(setup, call.index, [invariant, result.memory, name, seen, view]);
+    const isViolatedFor = (node: string) => isViolated(setup, call.index, [invariant, result.memory, node, seen, view]);
+    // As in the simulator, one node's change can make a predicate false for another.
+    const concernsOthers = seen.type === "change" && readsOthers(invariant) && !isClusterWide(invariant);
+    const othersToCheck = concernsOthers ? view.nodes.filter((node) => node !== name && view.shown(node)) : [];
+    result.isViolated = [name, ...othersToCheck].some(isViolatedFor);
     if (result.isViolated) break;
   }
   return examined === undefined ? result : { ...result, memory: examined.stored(result.memory) };

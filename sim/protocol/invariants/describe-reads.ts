@@ -123,7 +123,7 @@ export function describeReads<Shown extends object>(
     );
     const hasRestarted = node === changedNode && restarted;
     if (values.length > 0) return `${node} ${hasRestarted ? "restarted and " : ""}has ${values.join(", ")}`;
-    if (node !== changedNode) return [];
+    if (node !== changedNode || !view.isUp(node)) return [];
     return `${node} ${restarted ? "restarted" : "changed"}`;
   });
 

@@ -1,9 +1,11 @@
-/** What a predicate's source shows about its reads. Both facts are false if the source is unclear. */
+/** What a predicate's source shows about its reads. If the source is unclear, it may read anything. */
 import { factsOf, type Access } from "../variants/function-source.ts";
 
 export interface PredicateReads {
   /** It ignores the node that it is called for, so at one instant it has the same result for every node. */
   readonly isClusterWide: boolean;
+  /** It may read `all` or `up`, so its result for one node can change with another node. */
+  readonly readsOthers: boolean;
   /** It reads only members of arrays from `all` and `up`, so those need no proxy that reports other fields. */
   readonly usesListsAsArrays: boolean;
 }
@@ -28,7 +30,7 @@ function analyse(predicate: object): PredicateReads {
     accesses.some(({ root }) => root === "any") ||
     ofContext(escapes).some((keys) => keys.length === 0) ||
     contextReads.some(([field]) => field === undefined);
-  if (isOpaque) return { isClusterWide: false, usesListsAsArrays: false };
+  if (isOpaque) return { isClusterWide: false, readsOthers: true, usesListsAsArrays: false };
 
   // An unused parameter is listed once.
   const usesState = accesses.filter(({ root }) => root === STATE).length > 1;
@@ -38,6 +40,7 @@ function analyse(predicate: object): PredicateReads {
   const losesList = ofContext(escapes).some((keys) => LISTS.includes(keys[0]) && keys.length === 1);
   return {
     isClusterWide: !usesState && isOfCluster && assigned.length === 0,
+    readsOthers: contextReads.some(([field]) => LISTS.includes(field)),
     usesListsAsArrays: !losesList && memberReads.every(([, member]) => member !== undefined && member in []),
   };
 }

@@ -4,7 +4,7 @@
  */
 import type { CheckRecord } from "../../protocol/invariants/check-record.ts";
 import { sourceOf } from "../../protocol/variants/function-source.ts";
-import { callsOutside, readsOutside, storesOutside } from "./outer-names.ts";
+import { readsOutside, storesOutside, withPureHelpers } from "./outer-names.ts";
 
 export interface ProxySafety {
   /** Plain records may have proxies too, and not only logs and sorted maps. */
@@ -13,35 +13,34 @@ export interface ProxySafety {
   readonly mayCompareCollections: boolean;
   /** It also assigns to an outer variable, which a repeated evaluation would do again. */
   readonly storesOutside: boolean;
+  /** Its records have no proxies, but it has no side effects, so an extra evaluation with proxies can find its reads. */
+  readonly isRehearsed: boolean;
+  /** Its source text, with that of its helpers if it is rehearsed. */
+  readonly source: string;
 }
 
 const HOOKS = ["begin", "onChange", "onClientChange", "onReply", "onEnd"];
 
-/** These distinguish a proxy from its record, or compare entries by identity. */
-const NEEDS_ORIGINALS = /\b(Log|SortedMap|serialize|inspect)\b|[dD]eep\w*Equal/;
+/** By declared invariant. Finding helpers is too slow to repeat in each run. */
+const reachedFrom = new WeakMap<object, object[] | undefined>();
 
 export function proxySafetyOf(check: CheckRecord): ProxySafety {
   const functions = functionsOf(check);
-  const mayCompareCollections = hasOtherInputs(check) || functions.some(readsOutside);
+  const usesOutside = functions.some(readsOutside);
+  const mayCompareCollections = hasOtherInputs(check) || usesOutside;
+  if (usesOutside && !reachedFrom.has(check.declared)) reachedFrom.set(check.declared, withPureHelpers(functions));
+
+  const reached = reachedFrom.get(check.declared);
   return {
-    canProxyRecords: check.origin === "added" && canProxyRecords(check, functions),
+    canProxyRecords: check.origin === "added" && !mayCompareCollections,
     mayCompareCollections,
     storesOutside: mayCompareCollections && functions.some(storesOutside),
+    isRehearsed: reached !== undefined,
+    source: (reached ?? functions).map(sourceOf).join("\n"),
   };
 }
 
 export const sourcesOf = (check: CheckRecord): string[] => functionsOf(check).map(sourceOf);
-
-function canProxyRecords(check: CheckRecord, functions: readonly object[]): boolean {
-  if (hasOtherInputs(check)) return false;
-  if (!functions.some(readsOutside)) return true;
-  if (check.predicate === undefined || check.isOnCustomProtocol) return false;
-
-  // A helper may also keep a record, and `structuredClone` refuses a proxy.
-  const mayNeedOriginals = (code: object): boolean =>
-    storesOutside(code) || callsOutside(code) || NEEDS_ORIGINALS.test(sourceOf(code));
-  return !functions.some(mayNeedOriginals);
-}
 
 /** An event or a reply may contain a value that is also in a state. */
 const hasOtherInputs = ({ declared }: CheckRecord): boolean =>

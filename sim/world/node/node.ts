@@ -138,7 +138,9 @@ export abstract class Node {
   /** The event of its crash. */
   protected onCrashed({ lose, fault, reason, cause }: Crash): number {
     this.#isBooted = false;
-    return this.diary.crashed(this.#world.isClient(this.index) ? "" : lose, fault, reason, cause);
+    const event = this.diary.crashed(this.#world.isClient(this.index) ? "" : lose, fault, reason, cause);
+    this.#world.watch.onDown(this, event, this.#world.now);
+    return event;
   }
 
   protected keepDown(fault: number): void {
