@@ -18,21 +18,21 @@ import type { Walk } from "./walk.ts";
 
 const allEqual = (values: readonly unknown[]): boolean => values.every((value) => equal(value, values[0]));
 
-/** Whether the replicas have equal data. If each holds only some keys, each key is compared among its holders. */
+/** Whether the replicas have equal data. With `holds` or `isTombstone`, each key is compared among its holders. */
 export function agree(group: readonly Replica[]): boolean {
   const copies = group.map((replica) => ({ state: replica.state, data: replica.replicated() }));
   const withData = copies.filter(({ data }) => data !== undefined);
-  const protocol = group[0]?.protocol;
-  if (protocol?.holds === undefined) return allEqual(withData.map(({ data }) => data));
+  const { holds, isTombstone } = group[0]?.protocol ?? {};
+  if (!holds && !isTombstone) return allEqual(withData.map(({ data }) => data));
 
   const records = withData.map(
     ({ data }) => (data instanceof SortedMap ? data.toJSON() : data) as Record<string, Value>,
   );
   const withoutTombstone = (value: Value | undefined) =>
-    value !== undefined && protocol.isTombstone?.(value) ? undefined : value;
+    value !== undefined && isTombstone?.(value) ? undefined : value;
   const keys = new Set(records.flatMap(Object.keys));
   return [...keys].every((key) => {
-    const holders = records.filter((_, at) => protocol.holds!(withData[at]!.state, key));
+    const holders = records.filter((_, at) => holds?.(withData[at]!.state, key) ?? true);
     return allEqual(holders.map((record) => withoutTombstone(record[key])));
   });
 }

@@ -98,8 +98,10 @@ test("an added rule gets a warning only if nothing calls it", () => {
     explore: { operations: 1, timeouts: 1 },
   });
   const warning = expect.stringMatching(/`nextTerms` was never called.*`nextTerm`/);
-  expect(run(scenario({})).warnings).toEqual([warning]);
-  expect(explore(scenario({})).warnings).toContainEqual(warning);
+  // Without code of its own, the variant could not call the rule, which is an error.
+  const notCalling = { nextTerm: (state: unknown) => raft.rules.nextTerm(state) };
+  expect(run(scenario(notCalling)).warnings).toEqual([warning]);
+  expect(explore(scenario(notCalling)).warnings).toContainEqual(warning);
   const calling = {
     nextTerm(this: typeof rules, state: unknown) {
       return this.nextTerms(state);
@@ -113,7 +115,7 @@ test("a hunt of a bundled scenario takes a variant from the current folder, and 
     // Without the option, each command would also try this check on 3,000 damaged states.
     "mine.ts": moduleOf("node.log.every((entry) => entry.trem !== 0)", "{ mayNeverFail: true }"),
     "variant.ts":
-      'import { protocols } from "splitbrain";\nexport default { ...protocols.raft, rules: { ...protocols.raft.rules, isUptoDate: () => true } };',
+      'import { protocols } from "splitbrain";\nexport default { ...protocols.raft, rules: { ...protocols.raft.rules, isUptoDate: () => true }, onStart() {} };',
   });
   const settings = ["raft/figure-8", "--set=protocol=./variant.ts", "--set=invariants=./mine.ts"];
   await json(cwd, "run", ...settings, "--no-trace");

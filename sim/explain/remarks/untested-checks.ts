@@ -84,6 +84,9 @@ export function replacedInvariantsText(
   return `the variant ${[...clause("does not check", names), ...clause("narrows", narrowed)].join(", and ")}`;
 }
 
+export const droppedGuaranteesText = (base: string, { guarantees }: { guarantees: readonly string[] }): string =>
+  `the variant does not guarantee ${base}'s ${listOf(guarantees.map(quoted))}`;
+
 export const constantReplicatedText = (part: string): string =>
   `\`converged\` compared a constant: what \`replicated\`${part && ` of the part ${part}`} returns never changed ` +
   '(check its fields, or add "converged" to `knownUntested`)';
@@ -93,6 +96,7 @@ const KINDS: readonly Remark["kind"][] = [
   "checks.blindSpot",
   "checks.unprobed",
   "checks.replaced",
+  "checks.dropped",
   "checks.constant",
 ];
 

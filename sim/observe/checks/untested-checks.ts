@@ -1,7 +1,7 @@
 /**
  * Warns about checks that a user's protocol has lost:
  *
- * - it extends another protocol (its base), and drops or narrows some of the base's invariants;
+ * - it extends another protocol (its base), and drops some of the base's guarantees, or drops or narrows invariants;
  * - its `replicated` always returns the same value, so `converged` cannot fail.
  *
  * `replicated` is the protocol's function that returns the state on which replicas should agree. A *part* is a protocol
@@ -13,6 +13,7 @@ import { copyState, equal, type AnyProtocol } from "../../protocol.ts";
 import { baseChecksOf } from "../../protocol/invariants/bundled.ts";
 import { inheritanceOf } from "../../protocol/variants/inheritance.ts";
 import { comparedParts, declaredParts } from "../../protocol/parts.ts";
+import { promisesUnder } from "../../scenario/protocol/promises.ts";
 import type { Keeper } from "../../world/observe/copies.ts";
 import type { Run } from "../../run/run.ts";
 import type { Observer } from "../../run/observer.ts";
@@ -27,6 +28,19 @@ function replacedInvariants(protocol: AnyProtocol): Remark[] {
   const base = inheritanceOf(protocol);
   if (base === undefined || base.dropped.length + base.narrowed.length === 0) return ofParts;
   return [remark("checks.replaced", base.name, { names: base.dropped, narrowed: base.narrowed }), ...ofParts];
+}
+
+/** A remark if the protocol lacks guarantees that a base has with this run's options. */
+function droppedGuarantees({ protocol, world: { options = {} } }: Run["scenario"]): Remark[] {
+  const base = inheritanceOf(protocol);
+  if (base === undefined) return [];
+
+  const kept = promisesUnder(protocol, options);
+  const inherited = base.ancestors.flatMap(({ promises, promisesWith }) =>
+    Object.keys(promisesUnder({ ...protocol, promises: promises!, promisesWith: promisesWith! }, options)),
+  );
+  const guarantees = [...new Set(inherited)].filter((name) => !(name in kept));
+  return guarantees.length === 0 ? [] : [remark("checks.dropped", base.name, { guarantees })];
 }
 
 /** The parts whose `replicated` the user wrote, with "" for the protocol itself. */
@@ -45,10 +59,11 @@ function partsWithCustomReplicated({ scenario: { protocol, expect }, options }: 
 /** Samples `replicated` at each node's messages and timers, until it has returned two different values. */
 export function observeUntestedChecks(run: Run): Observer | undefined {
   const { protocol, invariants, world: config } = run.scenario;
-  const invariantRemarks = invariants === "on" ? replacedInvariants(protocol) : [];
+  const variantRemarks = droppedGuarantees(run.scenario);
+  if (invariants === "on") variantRemarks.push(...replacedInvariants(protocol));
   /** The parts whose `replicated` has not changed yet, each with the first value that any node returned. */
   const constantSoFar = new Map<string, unknown>(partsWithCustomReplicated(run).map((part) => [part, undefined]));
-  if (constantSoFar.size === 0) return invariantRemarks.length === 0 ? undefined : { remarks: () => invariantRemarks };
+  if (constantSoFar.size === 0) return variantRemarks.length === 0 ? undefined : { remarks: () => variantRemarks };
 
   let hasStarted = false;
 
@@ -87,7 +102,7 @@ export function observeUntestedChecks(run: Run): Observer | undefined {
     },
     end: sampleAll,
     remarks: () => [
-      ...invariantRemarks,
+      ...variantRemarks,
       ...[...constantSoFar].flatMap(([part, first]) => (first === undefined ? [] : remark("checks.constant", part))),
     ],
   };

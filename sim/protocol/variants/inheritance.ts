@@ -1,12 +1,13 @@
 /**
  * What a variant keeps of its base, however it is written. `{ ...raft, invariants: [mine] }` overwrites Raft's list, but
- * the spread also copies a record of that list, from which `withInheritance` restores it. The same goes for options.
- * An invariant that is dropped or changed on purpose is noted in the record, so that the verdict can name it.
+ * the spread also copies a record of that list, from which `withInheritance` restores it. The same goes for options
+ * and guarantees. The record also shows what is dropped or changed on purpose, so that the verdict can name it.
  */
 import { isRecord } from "../../data/is-record.ts";
 import type { AnyProtocol, Invariant } from "../../protocol.ts";
 import { baseChecksOf } from "../invariants/bundled.ts";
 import { derivedFrom, recordOf } from "../invariants/check-record.ts";
+import { mergedGuarantees, type Guarantees } from "./merge.ts";
 import { unmutated } from "./unmutated.ts";
 
 export interface Inheritance {
@@ -15,6 +16,8 @@ export interface Inheritance {
   readonly rules: { readonly [rule: string]: unknown };
   readonly invariants: readonly Invariant[];
   readonly options: AnyProtocol["options"];
+  /** The protocols whose guarantees it inherits, from the nearest to the one at the bottom. */
+  readonly ancestors: readonly Guarantees[];
   /** The names of the inherited invariants that are not checked, and of those that are checked in another form. */
   readonly dropped: readonly string[];
   readonly narrowed: readonly string[];
@@ -29,14 +32,14 @@ export function inheritanceOf(protocol: AnyProtocol): Inheritance | undefined {
   const base = baseChecksOf(protocol);
   if (recorded !== undefined || base === undefined) return recorded;
 
-  const { name, invariants, options, rules = {} } = base;
-  return { name, rules, invariants, options, dropped: [], narrowed: [] };
+  const { name, invariants, options, rules = {}, guarantees } = base;
+  return { name, rules, invariants, options, ancestors: [guarantees], dropped: [], narrowed: [] };
 }
 
-/** Makes the protocol's present invariants and options the ones that its own variants inherit. */
+/** Makes the protocol's present invariants, options and guarantees the ones that its own variants inherit. */
 export function asBase(protocol: AnyProtocol, earlier: Omit<Inheritance, "invariants" | "options">): AnyProtocol {
   const { invariants = [], options } = protocol;
-  const inheritance: Inheritance = { ...earlier, invariants, options };
+  const inheritance: Inheritance = { ...earlier, invariants, options, ancestors: [protocol, ...earlier.ancestors] };
   return { ...protocol, [INHERITANCE as symbol]: inheritance };
 }
 
@@ -53,7 +56,7 @@ export const intendedRules = (protocol: AnyProtocol): AnyProtocol["rules"] => (u
 /** Much is cached by a protocol's identity. */
 const completed = new WeakMap<AnyProtocol, AnyProtocol>();
 
-/** The variant with its base's invariants and options. It is the same object if it lacks nothing. */
+/** The variant with its base's invariants, options and guarantees. It is the same object if it lacks nothing. */
 export function withInheritance(protocol: AnyProtocol): AnyProtocol {
   if (!completed.has(protocol)) completed.set(protocol, complete(protocol));
   return completed.get(protocol)!;
@@ -68,12 +71,25 @@ function complete(protocol: AnyProtocol): AnyProtocol {
   const { invariants, dropped, narrowed } = mergedInvariants(protocol, base);
   const hasInvariants = invariants.length === listed.length && invariants.every((item, at) => item === listed[at]);
   const hasOptions = Object.keys(base.options ?? {}).every((name) => name in options);
-  if (hasInvariants && hasOptions && dropped.length + narrowed.length === 0) return protocol;
+  const guarantees = inheritedGuarantees(protocol, base.ancestors[0]!);
+  if (hasInvariants && hasOptions && !guarantees && dropped.length + narrowed.length === 0) return protocol;
 
   return asBase(
-    { ...protocol, invariants, ...(!hasOptions && { options: { ...base.options, ...options } }) },
+    { ...protocol, ...guarantees, invariants, ...(!hasOptions && { options: { ...base.options, ...options } }) },
     { ...base, dropped: [...base.dropped, ...dropped], narrowed: [...new Set([...base.narrowed, ...narrowed])] },
   );
+}
+
+/** Undefined if the variant has not replaced its base's, or has replaced them with something invalid. */
+function inheritedGuarantees({ promises, promisesWith }: AnyProtocol, base: Guarantees): Guarantees | undefined {
+  const added = {
+    promises: promises === base.promises ? undefined : promises,
+    promisesWith: promisesWith === base.promisesWith ? undefined : promisesWith,
+  };
+  const isUnchanged = promises === base.promises && promisesWith === base.promisesWith;
+  const isWellFormed = isRecord(promises ?? {}) && (promisesWith === undefined || typeof promisesWith === "function");
+  if (isUnchanged || !isWellFormed) return undefined;
+  return mergedGuarantees(base, added);
 }
 
 /** A system wraps an invariant for each instance of a part, so two objects may stand for one declaration. */

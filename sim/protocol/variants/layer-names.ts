@@ -51,12 +51,13 @@ export function checkBehaviour(base: AnyProtocol, additions: Layer["additions"],
   if ("boot" in behaviour) throw new TypeError(`${name}: an extension has no \`boot\`; use \`state\` or \`onStart\``);
 
   const { onMessage = {}, onTimer = {}, onSend = {}, client } = behaviour as Fields;
-  const { rules: replaced, mutants = {}, invariants = [] } = behaviour as Fields;
+  const { rules: replaced = {}, mutants = {}, invariants = [] } = behaviour as Fields;
   const hint = (table: string): string => `is not in ${base.name}; if it is new, declare it in \`${table}\``;
   const allMessages = { ...messagesOf(base), ...messages };
   refuseUnknown(`${name}: onMessage`, onMessage, allMessages, hint("messages"));
   refuseUnknown(`${name}: onSend`, onSend, allMessages, hint("messages"));
   refuseUnknown(`${name}: onTimer`, onTimer, { ...base.onTimer, ...tableOf(timers) }, hint("timers"));
+  refuseUnknown(`${name}: rules`, replaced, { ...base.rules, ...rules }, hint("rules"));
   refuseUnknown(`${name}: messages`, messages, { ...onMessage, ...client?.onMessage }, "has no handler in `onMessage`");
   refuseUnknown(`${name}: timers`, tableOf(timers), onTimer, "has no handler in `onTimer`");
   refuseUnknown(`${name}: rules`, rules, withoutKeys(rules, replaced), "is in both arguments; keep the first");
@@ -71,7 +72,7 @@ const namesOf = (items: readonly { readonly name: string }[]): string[] => items
 
 const tableOf = (names: readonly string[]): object => Object.fromEntries(names.map((name) => [name, true]));
 
-const withoutKeys = (table: object, others: object = {}): object =>
+const withoutKeys = (table: object, others: object): object =>
   tableOf(Object.keys(table).filter((key) => !Object.hasOwn(others, key)));
 
 /** Those that nodes handle, and those that client programs do. */

@@ -8,7 +8,7 @@ export const CLIENT_TABLES = ["onOperation", "onMessage", "onTimer"];
 
 const TABLES = [
   ...CODE_TABLES,
-  ...["options", "aliases", "commands", "events", "sometimes", "metrics", "refusals", "promises", "takes", "effects"],
+  ...["options", "aliases", "commands", "events", "sometimes", "metrics", "refusals", "takes", "effects"],
   ...["work", "words", "timeline", "roles", "mutants", "versions", "explore", "live", "drawn"],
 ];
 const LISTS = ["invariants", "durable", "limits", "knownUntested", "optionalEvents", "synonyms"];
@@ -28,8 +28,11 @@ export function mergedFields<Base extends Fields>(
 }
 
 export function mergedProtocol(base: AnyProtocol, added: Fields): AnyProtocol {
-  const { client, sentences, swarm, validate, promisesWith } = added;
-  const merged: Record<string, unknown> = { ...mergedFields(base, added, TABLES, LISTS) };
+  const { client, sentences, swarm, validate } = added;
+  const merged: Record<string, unknown> = {
+    ...mergedFields(base, added, TABLES, LISTS),
+    ...mergedGuarantees(base, added),
+  };
 
   if (client) merged["client"] = mergedFields(base.client ?? {}, client, CLIENT_TABLES);
   if (sentences) merged["sentences"] = mergedFields(base.sentences ?? {}, sentences, CODE_TABLES);
@@ -40,10 +43,27 @@ export function mergedProtocol(base: AnyProtocol, added: Fields): AnyProtocol {
       ...validate(...given),
     ];
   }
-  if (promisesWith) {
-    merged["promisesWith"] = (options: unknown) => ({ ...base.promisesWith?.(options), ...promisesWith(options) });
-  }
   return merged as unknown as AnyProtocol;
+}
+
+export type Guarantees = Pick<AnyProtocol, "promises" | "promisesWith">;
+
+/** A variant's guarantees add to its base's, and `false` drops one. What it leaves alone keeps its identity. */
+export function mergedGuarantees(base: Guarantees, { promises, promisesWith }: Fields): Guarantees {
+  const merged: Record<string, unknown> = { promises: base.promises, promisesWith: base.promisesWith };
+  const dropped = Object.keys(promises ?? {}).filter((name) => !promises[name]);
+  const withoutDropped = (table: Fields = {}): Fields =>
+    Object.fromEntries(Object.entries(table).filter(([name]) => !dropped.includes(name)));
+
+  if (promises) merged["promises"] = withoutDropped({ ...base.promises, ...promises });
+  if (promisesWith || (dropped.length > 0 && base.promisesWith)) {
+    merged["promisesWith"] = (...given: Parameters<NonNullable<Guarantees["promisesWith"]>>) => {
+      // Undefined also withdraws one of `promises`.
+      const added = Object.entries(promisesWith?.(...given) ?? {}).map(([name, value]) => [name, value || undefined]);
+      return { ...withoutDropped(base.promisesWith?.(...given)), ...Object.fromEntries(added) };
+    };
+  }
+  return merged;
 }
 
 function mergedSwarm(base: Swarm, added: Swarm): Swarm {

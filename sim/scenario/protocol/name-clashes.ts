@@ -1,11 +1,15 @@
 /**
- * Refuses the names that would silently do nothing, or the wrong thing: a spelling that an earlier release used, and an
- * option that a variant declares again with another type.
+ * Refuses the names that would silently do nothing, or the wrong thing: a spelling that an earlier release used, an
+ * option that a variant declares again with another type, and a rule or an event that does not exist.
  */
 import { isRecord } from "../../data/is-record.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { baseChecksOf } from "../../protocol/invariants/bundled.ts";
+import { isUsersCheck } from "../../protocol/invariants/check-record.ts";
+import { insideOf } from "../../protocol/parts/names.ts";
 import { sourceOf } from "../../protocol/variants/function-source.ts";
+import { ownCode } from "../../protocol/variants/own-code.ts";
+import { didYouMean } from "../reading/diagnostics.ts";
 import { prefixedNamesIn } from "../versions/prefixed-names.ts";
 import type { PartMistake } from "./protocol-parts.ts";
 
@@ -37,7 +41,38 @@ export function clashesWithBase(variant: AnyProtocol): PartMistake[] {
     ...retypedOptions(variant, base),
     ...movedNames(variant, base, "options"),
     ...movedNames(variant, base, "rules"),
+    ...unreachableRules(variant, base),
   ];
+}
+
+/** Only a variant's own code can call a rule that it adds. If it has such code, a run warns of a rule never called. */
+function unreachableRules(variant: AnyProtocol, base: AnyProtocol): PartMistake[] {
+  const known = Object.keys(base.rules ?? {});
+  const added = Object.keys(variant.rules ?? {}).filter((name) => !known.includes(name));
+  const rules = known.map((name) => variant.rules?.[name]);
+  if (added.length === 0 || ownCode({ ...variant, rules, invariants: [] }, base).length > 0) return [];
+
+  return added.map((name) => ({
+    message: `\`${name}\` is not a rule of ${base.name}${didYouMean(name, known)}`,
+    hint: "Nothing calls it. Correct its name, or remove it.",
+    about: name,
+  }));
+}
+
+/** The events that a user's invariants wait for in vain. A protocol or a part that declares none may emit any. */
+export function undeclaredEvents({ name, invariants = [], events = {}, parts = {} }: AnyProtocol): PartMistake[] {
+  const checked = invariants.filter(isUsersCheck).flatMap(({ onEvent }) => Object.keys(onEvent ?? {}));
+  const partOf = (event: string) => insideOf(parts, event)?.part;
+
+  return checked.flatMap((event) => {
+    const known = Object.keys(events).filter((declared) => partOf(declared) === partOf(event));
+    if (known.length === 0 || known.includes(event)) return [];
+    return {
+      message: `an invariant checks \`${event}\`, which is not an event of ${name}${didYouMean(event, known)}`,
+      hint: `If a node emits it, declare it: events: { "${event}": "What it means." }`,
+      about: event,
+    };
+  });
 }
 
 /** The base's handlers read such an option too, and would get a value that they do not expect. */

@@ -20,7 +20,7 @@ import { operationsOf } from "../workload/operations.ts";
 import { wrongPromises } from "./promise-mistakes.ts";
 import { isRecord } from "../../data/is-record.ts";
 import { invariantMistake } from "./field-checks.ts";
-import { clashesWithBase, prefixedNames } from "./name-clashes.ts";
+import { clashesWithBase, prefixedNames, undeclaredEvents } from "./name-clashes.ts";
 import { PROTOCOL_FIELDS } from "./protocol-fields.ts";
 import { checkUnknownFields } from "./unknown-fields.ts";
 
@@ -79,6 +79,7 @@ function inconsistenciesOf(protocol: AnyProtocol): PartMistake[] {
   return [
     ...asyncFunctions(protocol),
     ...clashesWithBase(protocol),
+    ...undeclaredEvents(protocol),
     ...wrongCommands(protocol),
     ...wrongHolds(protocol),
     ...wrongEmbeddedParts(protocol),
@@ -146,14 +147,15 @@ function functionsIn(value: unknown, path: string): [path: string, code: unknown
   return Object.entries(value).flatMap(([key, item]) => functionsIn(item, path === "" ? key : `${path}.${key}`));
 }
 
-/** `holds` has no meaning without `replicated`. */
-function wrongHolds({ holds, replicated }: AnyProtocol): PartMistake[] {
-  if (holds === undefined || replicated !== undefined) return [];
+/** `holds` and `isTombstone` have no meaning without `replicated`. */
+function wrongHolds({ holds, isTombstone, replicated }: AnyProtocol): PartMistake[] {
+  if (replicated || !(holds ?? isTombstone)) return [];
+  const about = holds ? "holds" : "isTombstone";
   return [
     {
-      message: "the protocol has `holds` but no `replicated`, which `holds` requires",
+      message: `the protocol has \`${about}\` but no \`replicated\`, which \`${about}\` requires`,
       hint: "Add replicated: (state) => state.values, returning an object or a SortedMap by key.",
-      about: "holds",
+      about,
     },
   ];
 }

@@ -75,17 +75,19 @@ export interface CheckedObject {
   readonly owner: string;
   readonly fields: Fields;
   readonly known: object;
+  /** Any other key is an error, and not only one that looks misspelt. */
+  readonly isClosed?: boolean;
 }
 
 export function checkUnknownFields(protocol: Fields): PartsCheck {
   const mistakes: PartMistake[] = [];
   const warnings: string[] = [];
-  for (const { owner, fields, known } of objectsIn(protocol)) {
+  for (const { owner, fields, known, isClosed } of objectsIn(protocol)) {
     for (const name of Object.keys(fields)) {
       if (Object.hasOwn(known, name) || fields[name] === undefined) continue;
       const problem = `${owner} has an unknown field \`${name}\``;
       const suggestion = didYouMean(name, Object.keys(known));
-      if (suggestion === "") warnings.push(`${problem}, which is ignored`);
+      if (suggestion === "" && !isClosed) warnings.push(`${problem}, which is ignored`);
       else mistakes.push({ message: problem + suggestion, hint: "Splitbrain would ignore this field.", about: name });
     }
   }
@@ -126,7 +128,12 @@ function replacedTables(name: string, mutant: Fields, protocol: Fields): Checked
     const replacements = mutant[table];
     const originals = protocol[table];
     if (!isRecord(replacements) || !isRecord(originals)) continue;
-    tables.push({ owner: `\`${table}\` of the mutant ${name}`, fields: replacements, known: originals });
+    tables.push({
+      owner: `\`${table}\` of the mutant ${name}`,
+      fields: replacements,
+      known: originals,
+      isClosed: table === "rules",
+    });
   }
   return tables;
 }

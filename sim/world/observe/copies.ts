@@ -1,5 +1,5 @@
 /**
- * Tracks the data that one node stores, key by key, for a protocol that partitions its keys. Such replicas have converged
+ * Tracks the data that one node stores, key by key, for a protocol with `holds` or `isTombstone`. Its replicas have converged
  * when each key has the same value on the nodes that the protocol's `holds` names for it.
  *
  * Once the workload has ended, `look` updates two results after each handler:
@@ -131,7 +131,9 @@ export class CopyTracker {
 
     const record = data instanceof Immutable ? data.toJSON() : data;
     if (typeof record !== "object" || record === null || Array.isArray(record) || !isRecord(record)) {
-      throw new TypeError("a protocol that defines `holds` must return a record or a SortedMap from `replicated`");
+      throw new TypeError(
+        "a protocol with `holds` or `isTombstone` must return a record or a SortedMap from `replicated`",
+      );
     }
     return this.#compareEveryKey(record as Fields);
   }

@@ -2,6 +2,8 @@ import { describe, expect, expectTypeOf, test } from "vitest";
 import { watchRules } from "../../../sim/campaign/audit/rules.ts";
 import { combine, defineInvariant, defineProtocol, explore, extend, ms } from "../../../sim/index.ts";
 import { protocols, run, withMutant, type AnyProtocol, type MessageOf, type StateOf } from "../../../sim/index.ts";
+import { withInheritance } from "../../../sim/protocol/variants/inheritance.ts";
+import { promisesUnder } from "../../../sim/scenario/protocol/promises.ts";
 import type { BundledTypes } from "../../../protocols/types.ts";
 
 const runOf = (protocol: AnyProtocol, more: object = {}) =>
@@ -236,6 +238,63 @@ describe("extend", () => {
     expect(() => combine(counting, protocols.chain)).toThrow(/on the same protocol/);
   });
 
+  test.each([
+    [true, true, ["base", "first", "second"]],
+    [true, false, ["second", "base", "first"]],
+    [false, true, ["first", "base", "second"]],
+    [false, false, ["second", "first", "base"]],
+  ])("each `onStart` of a combination runs once, if they call the base's: %s, %s", (firstCalls, secondCalls, order) => {
+    const started: string[] = [];
+    const starting = (protocol: AnyProtocol, name: string, callsBase: boolean) =>
+      extend(protocol, { name }, (base) => ({
+        onStart(state, ctx) {
+          if (callsBase) base.onStart?.(state, ctx);
+          started.push(name);
+        },
+      }));
+    const root = starting(protocols.raft, "base", true);
+    const both = combine(starting(root, "first", firstCalls), starting(root, "second", secondCalls));
+
+    runOf(both, { nodes: 1, duration: "100ms", workload: { clients: 0 } });
+    expect(started).toEqual([...order, ...order]); // `run` runs a scenario twice.
+  });
+
+  test("the second replacement of a handler reaches the first", () => {
+    const calls: string[] = [];
+    const noting = (name: string) =>
+      extend("raft", { name }, (base) => ({
+        onMessage: {
+          RequestVote(state, message, from, ctx) {
+            calls.push(name);
+            base.onMessage.RequestVote(state, message, from, ctx);
+          },
+        },
+      }));
+    expect(runOf(combine(noting("first"), noting("second"))).verdict).toBe("pass");
+    expect(calls.slice(0, 2)).toEqual(["second", "first"]);
+  });
+
+  test("a combination refuses two different options of one name", () => {
+    const having = (name: string, value: number) =>
+      extend("raft", { name, options: { batch: { type: "integer", default: value } } }, () => ({}));
+    expect(() => combine(having("first", 1), having("second", 2))).toThrow(/option `batch`.*second/);
+    expect(combine(having("first", 1), having("second", 1)).options).toHaveProperty("batch");
+  });
+
+  test("a rule or an event that does not exist is an error", () => {
+    const wrong = (behaviour: object) => () => runOf(extend("raft", { name: "wrong" }, () => behaviour));
+    const rules = { isQourum: () => true };
+    expect(wrong({ rules })).toThrow("rules.isQourum is not in raft");
+    expect(wrong({ mutants: { lax: { summary: "", rules: { whatever: () => true } } } })).toThrow("`whatever`");
+    expect(() => runOf({ ...protocols.raft, rules: { ...protocols.raft.rules, ...rules } })).toThrow(
+      /`isQourum` is not a rule of raft.*`isQuorum`/,
+    );
+
+    const invariants = [{ name: "mine", summary: "", onEvent: { "election.wno": () => undefined } }];
+    expect(wrong({ invariants })).toThrow(/`election.wno`, which is not an event.*`election.won`/);
+    expect(wrong({ invariants, events: { "election.wno": "Mine." } })).not.toThrow();
+  });
+
   test("a dropped invariant stays dropped, and is named, in a further variant", () => {
     const lax = extend("raft", { name: "lax" }, () => ({ inherited: { "log matching": false } }));
     for (const variant of [lax, combine(counting, lax), { ...lax, invariants: [] }]) {
@@ -261,6 +320,43 @@ describe("a variant that is written with a spread", () => {
 
   test("checks an invariant once, although it is listed twice", () => {
     expect(runOf({ ...raft, invariants: [mine, mine] }).violations).toHaveLength(1);
+  });
+
+  // A follower that is cut off goes on answering reads, which is not linearizable.
+  const staleReads = {
+    duration: "3s",
+    options: { mutant: "follower-reads" },
+    workload: { rate: "50/s", keys: 1, target: "any" },
+    faults: [{ at: "1s", for: "1s", isolate: "follower" }],
+  };
+  const dropping = { promises: { linearizable: false } };
+
+  test.each([{ promises: {} }, { promises: { converged: true } }, { promises: undefined }])(
+    "keeps the base's guarantees: %j",
+    (fields) => {
+      const { expectations } = runOf({ ...raft, ...fields } as AnyProtocol, staleReads);
+      expect(expectations).toContainEqual(expect.objectContaining({ name: "linearizable", verdict: "fail" }));
+    },
+  );
+
+  test.each<[string, AnyProtocol]>([
+    ["promises", { ...raft, ...dropping }],
+    ["promisesWith", { ...raft, promisesWith: () => dropping.promises }],
+    ["an extension", extend("raft", { name: "lax" }, () => dropping)],
+    ["its base", { ...extend("raft", { name: "lax" }, () => dropping), promises: { converged: true } }],
+  ])("drops a guarantee that is false in %s, and says so", (_, variant) => {
+    const { expectations, remarks } = runOf(variant, staleReads);
+    expect(expectations.map(({ name }) => name)).not.toContain("linearizable");
+    expect(remarks?.map(({ text }) => text)).toContain("the variant does not guarantee raft's `linearizable`");
+  });
+
+  test("keeps or drops a guarantee that depends on the base's options", () => {
+    const namesOf = (fields: object) =>
+      Object.keys(
+        promisesUnder(withInheritance({ ...protocols["quorum-store"], ...fields }), { readYourWrites: true }),
+      );
+    expect(namesOf({ promisesWith: () => ({}) })).toContain("readYourWrites");
+    expect(namesOf({ promises: { readYourWrites: false } })).not.toContain("readYourWrites");
   });
 
   test("keeps the base's options", () => {

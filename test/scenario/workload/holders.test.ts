@@ -79,10 +79,20 @@ test("who is to hold a key may change with the state, and nothing else", () => {
 test("`holds` needs a record by key to speak of", () => {
   const listed = { ...copies(), replicated: ({ values }: State) => [...values.keys()] };
   expect(run({ ...scenario, protocol: listed, expect: { invariants: true } }).violations[0]?.message).toMatch(
-    /^replicated threw TypeError: a protocol that defines `holds` must return a record or a SortedMap/,
+    /^replicated threw TypeError: a protocol with `holds` or `isTombstone` must return a record or a SortedMap/,
   );
   const { replicated: _, ...mute } = copies();
   expect(() => run({ ...scenario, protocol: mute, expect: {} })).toThrow(
     "the protocol has `holds` but no `replicated`, which `holds` requires",
   );
+});
+
+test("without `holds`, a tombstone still equals a missing key", () => {
+  // Each key is on two of the four nodes, so the replicas agree only if every value counts as a tombstone.
+  const { holds: _, ...everywhere } = copies();
+  expect(judged({ ...everywhere, isTombstone: () => true })[0]?.[0]).toBe("pass");
+  expect(judged({ ...everywhere, isTombstone: () => false })[0]?.[0]).toBe("fail");
+
+  const { replicated: __, ...mute } = everywhere;
+  expect(() => judged({ ...mute, isTombstone: () => true })).toThrow("has `isTombstone` but no `replicated`");
 });
