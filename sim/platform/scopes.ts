@@ -1,5 +1,7 @@
 /** Reads the outer variables of a function, which only the inspector of Node.js can see. It opens no port. */
-import type { Session } from "node:inspector";
+
+const newSession = () => new (process.getBuiltinModule("inspector").Session)();
+type Session = ReturnType<typeof newSession>;
 
 const EXCHANGE = "splitbrain.scopes";
 
@@ -10,7 +12,7 @@ export function scopesOf(code: object): Record<string, unknown>[] {
   // The inspector refers to values by ids, and gets the first one by evaluating an expression.
   Reflect.set(globalThis, EXCHANGE, exchange);
   try {
-    session = new (process.getBuiltinModule("inspector").Session)();
+    session = newSession();
     session.connect();
     const { objectId } = ask(session, "Runtime.evaluate", { expression: `globalThis["${EXCHANGE}"].code` }).result;
     const { internalProperties } = ask(session, "Runtime.getProperties", { objectId, ownProperties: true });
