@@ -124,6 +124,21 @@ export function saysRecovery({ recovery, parts = {} }: AnyProtocol): boolean {
   return innerProtocols.length > 0 && innerProtocols.every(saysRecovery);
 }
 
+/** The options after the protocol and each of its parts have adapted them to their own commands. */
+export function optionsWithCommands(protocol: AnyProtocol, options: any, commands: readonly string[]): any {
+  let adapted = protocol.withCommands?.(options, commands) ?? options;
+  for (const [part, inner] of Object.entries(protocol.parts ?? {})) {
+    const partCommands = commands.flatMap((command) => {
+      const inside = insideOf(protocol.parts, command);
+      return inside?.part === part ? inside.name : [];
+    });
+    const given = optionsOfPart(protocol, adapted, part);
+    const partOptions = optionsWithCommands(inner, given, partCommands);
+    if (partOptions !== given) adapted = { ...adapted, [part]: partOptions };
+  }
+  return adapted;
+}
+
 const STRICTEST_FIRST: readonly Recovery[] = ["halt", "discard", "truncate"];
 
 /** The policy for a damaged disk. A node has one disk, so the strictest among the protocol and its parts applies. */

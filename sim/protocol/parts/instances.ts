@@ -55,7 +55,8 @@ export function instanceOptions({ instances = {} }: System, part: string): Table
 /** The options that a part's own code receives, which do not include `instances` and `replicas`. */
 export function optionsOfPart(system: System, options: Table<unknown>, part: string): Table<unknown> {
   const declared = declaredName(system, part);
-  const given = (options[declared] ?? {}) as Table<unknown>;
+  // Instances share their options, unless the scenario's commands have adapted those of one.
+  const given = (options[part] ?? options[declared] ?? {}) as Table<unknown>;
   const runsOnce = declared === part;
   if (runsOnce) return given;
 
