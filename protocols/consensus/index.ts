@@ -1,7 +1,8 @@
-/** What the five consensus protocols share, because it is not part of any algorithm. */
+/** What the consensus protocols and the stores share, because it is not part of any algorithm. */
 export * from "./batches.ts";
 export * from "./command.ts";
 export * from "./deadline.ts";
+export * from "./duplicates.ts";
 export * from "./key-value.ts";
 export * from "./machine-host.ts";
 export * from "./parallel-sync.ts";

@@ -1,5 +1,6 @@
 /** The last-writer-wins key-value store that each node keeps. Rumour mongering and Plumtree both replicate it. */
 import type { Ctx, Request, SortedMap, Value } from "../../sim/protocol.ts";
+import type { ReceivedWrites } from "../consensus/index.ts";
 import { sessionTimestamp, replyToken, mayWrite, pastOf, missingWrite } from "./sessions.ts";
 import type { Stamp, Stamps } from "./stamps.ts";
 
@@ -12,7 +13,7 @@ export interface Item extends Stamp {
 
 export type Items = SortedMap<string, Item>;
 
-export interface Knowledge {
+export interface Knowledge extends ReceivedWrites {
   items: Items;
   /** The sum of all items' hashes. Anti-entropy compares it to detect differences. */
   checksum: number;

@@ -2,12 +2,14 @@
 import type { NodeId } from "../../../sim/protocol.ts";
 import { review } from "./mongering.ts";
 import { isNewer } from "../stamps.ts";
+import { onWrite } from "./spreading.ts";
 import type { Rules } from "./state.ts";
 
 interface RumourMutant {
   readonly summary: string;
   readonly needs?: { readonly [option: string]: string | number | boolean };
-  readonly rules: Partial<Rules>;
+  readonly rules?: Partial<Rules>;
+  readonly onRequest?: { readonly write: typeof onWrite };
 }
 
 export const mutants: { readonly [name: string]: RumourMutant } = {
@@ -34,5 +36,10 @@ export const mutants: { readonly [name: string]: RumourMutant } = {
   "compares-keys-alone": {
     summary: "The anti-entropy checksum covers only keys, so replicas with different values appear to be in sync.",
     rules: { hashOf: (key) => key.length * 31 + key.charCodeAt(key.length - 1) },
+  },
+  "duplicate-written-again": {
+    summary: "A late duplicate of a write gets a new timestamp, so it overwrites its client's next write.",
+    needs: { readYourWrites: true },
+    onRequest: { write: onWrite },
   },
 };

@@ -22,6 +22,7 @@ export interface State extends Knowledge {
 export const boot = (): State => ({
   items: SortedMap.of(),
   checksum: 0,
+  received: SortedMap.of(),
   rumours: SortedMap.of(),
   fresh: {},
   joined: [],

@@ -12,6 +12,7 @@ export const gossipHunts: { readonly [mutant: string]: Hunt } = {
   "gossip-rumours/last-heard-wins": { scenario: "scenarios/gossip/random-faults.yaml", by: ["nobody unlearns"] },
   "gossip-rumours/ties-not-broken": { scenario: history("stopped-clocks"), by: ["converged"] },
   "gossip-rumours/compares-keys-alone": { scenario: history("compared"), by: ["converged"] },
+  "gossip-rumours/duplicate-written-again": { scenario: history("late-duplicate"), by: ["readYourWrites"] },
   "gossip-plumtree/takes-it-for-granted": { scenario: history("lossy-tree"), by: ["converged"] },
   "gossip-plumtree/pruned-is-forgotten": { scenario: history("lossy-tree"), by: ["converged"] },
   "gossip-plumtree/asks-once": { scenario: history("lossy-tree"), by: ["converged"] },

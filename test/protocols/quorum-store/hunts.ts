@@ -47,6 +47,7 @@ const lastWriter: { readonly [mutant: string]: Hunt } = {
     by: ["monotonicWrites", "writesFollowReads"],
   },
   "failed-cas-forgotten": { scenario: history("read-after-failed-cas"), by: ["monotonicReads"] },
+  "duplicate-written-again": { scenario: history("late-duplicate"), by: ["readYourWrites"] },
   "asked-again-written-again": { scenario: history("sessions"), by: ["monotonicReads", "readYourWrites"] },
 };
 
