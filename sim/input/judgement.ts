@@ -14,6 +14,8 @@ import {
   verifyTransactions,
 } from "../check/index.ts";
 import type { HistoryProblem, Model, Operation, Recording, Verdict, Verification } from "../check/index.ts";
+import { withTiesOverlapping } from "../check/import/ties.ts";
+import { knownLevel } from "../check/known-levels.ts";
 import { unlessNeverRead } from "../check/never-read.ts";
 import { InputError, inputError } from "../scenario/reading/diagnostics.ts";
 import { UsageError } from "./usage-error.ts";
@@ -68,7 +70,24 @@ interface ModelModule {
 type JudgeRequest = Pick<JudgeOptions, "lattice" | "isBlackBox" | "verify"> & Partial<JudgeOptions>;
 
 /** Checks a history. Throws an InputError or a UsageError if it cannot be checked. */
-export function judge(
+export function judge(history: HistoryFile, request: JudgeRequest, customModel?: ModelModule): JudgedHistory {
+  const judged = judgeAsOrdered(history, request, customModel);
+  if (judged.verdict.verdict !== "fail" || !history.recording.hasCrossingTies) return judged;
+  const level = knownLevel(judged.verdict.consistency);
+  if (level !== undefined && level.needsTime !== true) return judged;
+
+  // The violation may be due to the order that the import gave to equal times.
+  const overlapping = { ...history, recording: withTiesOverlapping(history.recording) };
+  const confirmed = judgeAsOrdered(overlapping, request, customModel);
+  if (confirmed.verdict.verdict !== "pass") return confirmed;
+
+  const { consistency, model, algorithm, operations, explored } = confirmed.verdict;
+  const detail = "the verdict depends on the order of events with equal times; record them with a finer clock";
+  const verdict = { verdict: "unknown", consistency, model, algorithm, operations, explored, detail } as const;
+  return { ...confirmed, verdict, verification: undefined };
+}
+
+function judgeAsOrdered(
   { file, recording, linesAt }: HistoryFile,
   {
     model = recording.model,

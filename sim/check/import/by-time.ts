@@ -2,13 +2,15 @@
  * Histories that clients wrote down each for itself, and somebody put one after another: what happened first is not what stands
  * first. Where the times go back, though those of each process do not, they tell the order.
  */
-import type { HistoryEvent, Operation } from "../history.ts";
-import type { Recording } from "./format.ts";
+import type { HistoryEvent } from "../history.ts";
 
 /** Of a process: its last time, and which of the files that were put together it came from, as far as that can be told. */
 interface Place {
   time: number;
   readonly file: number;
+  /** The positions of its first and its last event. */
+  readonly first: number;
+  last: number;
 }
 
 /** Follows the times of a history's events. */
@@ -19,6 +21,8 @@ export class Timeline {
   #hasGaps = false;
   #file = 0;
   #comesAgain = false;
+  #position = 0;
+  #ties = 0;
 
   /** Whether an event is not earlier than the one before it of the same process, as far as it is timed. */
   goesOn({ process, time }: Pick<HistoryEvent, "process" | "time">, isTimed: boolean): boolean {
@@ -27,6 +31,8 @@ export class Timeline {
       return true;
     }
     const place = this.#places.get(process);
+    this.#position++;
+    if (time === this.#latest) this.#ties++;
     const isBack = time < this.#latest;
     this.#goesBack ||= isBack;
     if (place === undefined) this.#begin(process, time, isBack);
@@ -35,6 +41,7 @@ export class Timeline {
     if (place === undefined) return true;
     const isLater = time >= place.time;
     place.time = time;
+    place.last = this.#position;
     return isLater;
   }
 
@@ -43,12 +50,29 @@ export class Timeline {
       this.#file++;
       this.#latest = time;
     }
-    this.#places.set(process, { time, file: this.#file });
+    this.#places.set(process, { time, file: this.#file, first: this.#position, last: this.#position });
+  }
+
+  /**
+   * Files that follow each other in time can be joined without the time going back, and their ties must count as they
+   * do in any other order of the files. The sign is a line at which all earlier processes have had their last event.
+   * A time that never advances is no clock's.
+   */
+  get #mayBeJoinedWithTies(): boolean {
+    const advances = this.#ties < this.#position - 1;
+    if (this.#goesBack || this.#ties === 0 || !advances) return false;
+
+    let lastOfEarlier = 0;
+    for (const { first, last } of this.#places.values()) {
+      if (lastOfEarlier > 0 && first > lastOfEarlier) return true;
+      lastOfEarlier = Math.max(lastOfEarlier, last);
+    }
+    return false;
   }
 
   /** Whether the events are to be put in order. */
   get isMixed(): boolean {
-    return this.#goesBack && !this.#hasGaps;
+    return (this.#goesBack || this.#mayBeJoinedWithTies) && !this.#hasGaps;
   }
 
   /**
@@ -56,38 +80,6 @@ export class Timeline {
    * one after another are to be put in order. There the time goes back where a process begins, and none from before it comes again.
    */
   get isJoined(): boolean {
-    return this.#file > 0 && !this.#comesAgain && !this.#hasGaps;
+    return ((this.#file > 0 && !this.#comesAgain) || this.#mayBeJoinedWithTies) && !this.#hasGaps;
   }
-}
-
-/** A recording whose events stand in the order of their times; those of a process keep theirs. */
-export function inOrder(recording: Recording): Recording {
-  const { history, operations, lines } = recording;
-  const times = operations === undefined ? history.map(({ time }) => time) : timesOf(operations, lines.length);
-  const order = [...lines.keys()].sort((a, b) => times[a]! - times[b]! || a - b);
-  return {
-    ...recording,
-    history: operations === undefined ? order.map((position) => history[position]!) : history,
-    ...(operations !== undefined && { operations: moved(operations, order) }),
-    lines: order.map((position) => lines[position]!),
-  };
-}
-
-/** When the events of operations happened. Those of what did not happen have any place. */
-function timesOf(operations: readonly Operation[], events: number): Float64Array {
-  const times = new Float64Array(events);
-  for (const { invoked, returned, invokedAt, returnedAt } of operations) {
-    times[invoked] = invokedAt;
-    if (returned < events) times[returned] = returnedAt;
-  }
-  return times;
-}
-
-function moved(operations: readonly Operation[], order: readonly number[]): Operation[] {
-  const places = new Float64Array(order.length);
-  order.forEach((position, place) => (places[position] = place));
-  return operations
-    .map((operation) => ({ ...operation, invoked: places[operation.invoked]!, returned: places[operation.returned] ?? Infinity }))
-    .sort((a, b) => a.invoked - b.invoked)
-    .map((operation, index) => ({ ...operation, index }));
 }

@@ -20,6 +20,8 @@ export interface Recording {
    * means something, and what is asked about real time cannot be answered.
    */
   readonly hasRealTime: boolean;
+  /** It was ordered by time, and some equal times had to be given an order that they do not prove: see `ties.ts`. */
+  readonly hasCrossingTies?: boolean;
   /** The names of all operations, also of those that failed. */
   readonly functions?: ReadonlySet<string> | undefined;
   /** How many operations failed. */

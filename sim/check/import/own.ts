@@ -1,7 +1,8 @@
 /** Our own histories: operation events as JSON objects, one a line (JSON Lines), or all in one array. */
 import type { HistoryEvent } from "../history.ts";
 import { withAccounts } from "./accounts.ts";
-import { inOrder, Timeline } from "./by-time.ts";
+import { Timeline } from "./by-time.ts";
+import { inOrder } from "./ties.ts";
 import { eventOf, FIELDS, misplacedIn } from "./event.ts";
 import type { Facts, Format, PieceReader, Rename, Sink } from "./format.ts";
 import { jsonCut } from "./json-cut.ts";
