@@ -138,6 +138,7 @@ class DocumentWalk {
         ENVIRONMENT_KEY.test(key) || ARGUMENTS_KEY.test(key) || words.some((word) => word.text.startsWith("--"));
       if (holdsArguments) readArguments(text, words);
       else if (CONFIGURATION_KEY.test(key)) for (const word of words) text.embed(word.text, word.from, word.to);
+      else this.#assignments(words, path);
       return;
     }
 
@@ -148,6 +149,14 @@ class DocumentWalk {
       const isNamedValue = isScalar(name) && isScalar(value) && (ENVIRONMENT_KEY.test(key) || ARGUMENTS_KEY.test(key));
       if (isNamedValue) this.#leaf(value, [...path, textOf(name)], startOf(name));
       else this.visit(item, [...path, String(position)], startOf(item), depth + 1);
+    }
+  }
+
+  /** An item `name=value` of a list is also an entry, as if the list were a map with the key `name`. */
+  #assignments(items: readonly Word[], path: readonly string[]): void {
+    for (const { text, from } of items) {
+      const [, name, value] = /^([\w.-]+) *=(.*)$/.exec(text) ?? [];
+      if (name !== undefined) this.#text.add("key", [...path, name], value!.trim(), from);
     }
   }
 }
