@@ -24,7 +24,7 @@ export function rankInterval(inOrder: Float64Array, perMille: number): OpenInter
 export function binomial(count: number, chance: number): Float64Array {
   const chances = new Float64Array(count + 1);
   const odds = chance / (1 - chance);
-  const likeliest = Math.floor((count + 1) * chance);
+  const likeliest = Math.min(count, Math.floor((count + 1) * chance));
   chances[likeliest] = 1;
   for (let k = likeliest + 1; k <= count; k += 1) chances[k] = (((chances[k - 1] as number) * (count - k + 1)) / k) * odds;
   for (let k = likeliest - 1; k >= 0; k -= 1) chances[k] = ((chances[k + 1] as number) * (k + 1)) / (count - k) / odds;

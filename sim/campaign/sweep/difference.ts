@@ -4,9 +4,9 @@ import type { Noise } from "../../explain/noise.ts";
 import type { Stream } from "../../kernel/stream.ts";
 import { LEAST_NUMBERS, type Interval } from "../statistics/bootstrap.ts";
 import { meanConfidence } from "../statistics/mean.ts";
-import { seedsToResolve } from "../statistics/power.ts";
+import { seedsToResolve, seedsToResolveShare } from "../statistics/power.ts";
 import { meanOf } from "../statistics/sample.ts";
-import { pairedShareInterval } from "../statistics/share.ts";
+import { pairedShareInterval } from "../statistics/paired-share.ts";
 import type { SweepCell } from "./matrix.ts";
 import type { Column } from "./samples.ts";
 
@@ -72,7 +72,7 @@ export function differenceOf(own: Column, base: Column, isShare: boolean, stream
   const common = { pairs: pairs.length, mean: meanOf(differences) };
   const count = (change: number): number => differences.filter((one) => one === change).length;
   const ci95 = isShare ? pairedShareInterval(count(1), count(-1), pairs.length) : meanConfidence(differences, stream);
-  const noise = noiseOf(differences, ci95, own.values.length);
+  const noise = noiseOf(differences, ci95, own.values.length, isShare);
 
   const [isOwnOpen, isBaseOpen] = [own, base].map(({ bounded }) => runs.some((run) => bounded.has(run)));
   if (!isOwnOpen && !isBaseOpen) return { ...common, ci95, correlation: correlationOf(pairs), noise };
@@ -85,11 +85,11 @@ export function differenceOf(own: Column, base: Column, isShare: boolean, stream
 }
 
 /** `seeds` includes those without a value. */
-function noiseOf(differences: Float64Array, ci95: Interval | null, seeds: number): Noise {
+function noiseOf(differences: Float64Array, ci95: Interval | null, seeds: number, isShare: boolean): Noise {
   if (ci95 === null || differences.length < LEAST_NUMBERS) return { type: "fewSeeds" };
   if (ci95[0] > 0 || ci95[1] < 0) return { type: "clear" };
   if (meanOf(differences) === 0) return { type: "unclear" };
-  return { type: "unclear", seedsNeeded: seedsToResolve(differences, seeds) };
+  return { type: "unclear", seedsNeeded: (isShare ? seedsToResolveShare : seedsToResolve)(differences, seeds) };
 }
 
 /** Pearson's; null where one of the two does not vary. */

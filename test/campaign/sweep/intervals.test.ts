@@ -3,7 +3,8 @@ import { studentQuantile } from "../../../sim/campaign/statistics/bootstrap.ts";
 import { meanConfidence } from "../../../sim/campaign/statistics/mean.ts";
 import { pooledPercentile, type RunSample } from "../../../sim/campaign/statistics/pooled.ts";
 import type { OpenInterval } from "../../../sim/campaign/statistics/rank.ts";
-import { pairedShareInterval, shareInterval } from "../../../sim/campaign/statistics/share.ts";
+import { pairedShareInterval } from "../../../sim/campaign/statistics/paired-share.ts";
+import { shareInterval } from "../../../sim/campaign/statistics/share.ts";
 import { inverseNormal } from "../../../sim/kernel/math.ts";
 import { Stream } from "../../../sim/kernel/stream.ts";
 
@@ -57,6 +58,26 @@ describe("the interval of a share", () => {
           covered += orders * gain ** a * loss ** b * (1 - gain - loss) ** (n - a - b);
       }
     expect(covered).toBeGreaterThanOrEqual(0.95);
+  });
+
+  // The limits are quantiles of four million samples of Fay and Lumbard's Beta variables, from NumPy. The p-values
+  // are those of SciPy's `binomtest`.
+  test.each([
+    [8, 0, 50, 0.033, 0.291, 0.0078],
+    [5, 0, 50, -0.004, 0.218, 0.0625],
+    [6, 0, 6, 0.068, 1, 0.0313],
+    [9, 2, 67, -0.006, 0.218, 0.0654],
+    [10, 2, 40, 0.009, 0.38, 0.0386],
+    [3, 12, 20, -0.748, -0.027, 0.0352],
+    [60, 40, 1000, -0.001, 0.041, 0.0569],
+    [17, 6, 30, 0.023, 0.641, 0.0347],
+    [16, 7, 30, -0.045, 0.589, 0.0931],
+    [0, 0, 20, -0.168, 0.168, 1],
+  ])("%d against %d of %d seeds has the interval of McNemar's exact test", (gains, losses, seeds, low, high, p) => {
+    const interval = pairedShareInterval(gains, losses, seeds);
+    expect(Math.abs(interval[0] - low)).toBeLessThan(0.002);
+    expect(Math.abs(interval[1] - high)).toBeLessThan(0.002);
+    expect(covers(interval, 0)).toBe(p > 0.05);
   });
 
   test("separates two cells if one is better with 15 of 20 seeds, but not with 2", () => {

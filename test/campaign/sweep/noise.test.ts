@@ -57,6 +57,34 @@ test("the advised number of seeds resolves a true difference of the observed siz
   expect(noises.filter((type) => type === "clear").length).toBeGreaterThan(70);
 });
 
+/** Compares two shares of runs. Each seed is a gain (1), a loss (-1) or neither. */
+function shareNoise(changes: readonly number[]) {
+  const succeeded = (change: number) => changes.map((seedChange) => Number(seedChange === change));
+  return compare(succeeded(1), succeeded(-1), true).noise;
+}
+
+// The first round number of seeds at which the exact sign test has a power of 80%, and that power, from SciPy's `binom`.
+test.each([
+  [1, 0, 10, 80, 0.823],
+  [3, 0, 20, 60, 0.903],
+  [2, 0, 50, 200, 0.814],
+  [5, 0, 5, 6, 1],
+  [5, 1, 20, 70, 0.863],
+  [2, 6, 10, 50, 0.883],
+])("a share with %d against %d of %d seeds needs %d, which resolve it", (gains, losses, seeds, seedsNeeded, power) => {
+  const changeOf = (seed: number): number => (seed < gains ? 1 : -Number(seed < gains + losses));
+  const observed = Array.from({ length: seeds }, (_, seed) => changeOf(seed));
+  expect(shareNoise(observed)).toEqual({ type: "unclear", seedsNeeded });
+
+  const sampler = new Streams(1).get("shares");
+  const sweeps = Array.from({ length: 200 }, () =>
+    shareNoise(Array.from({ length: seedsNeeded }, () => changeOf(sampler.next() * seeds))),
+  );
+  // Three standard errors of 200 sweeps.
+  const resolved = sweeps.filter(({ type }) => type === "clear").length / sweeps.length;
+  expect(Math.abs(resolved - power)).toBeLessThan(0.085);
+});
+
 test("a lower bound proves a difference only in its own direction, and four seeds prove none", () => {
   const low = [1, 2, 1, 2, 1, 2];
   const high = [8, 9, 9, 8, 9, 8];
