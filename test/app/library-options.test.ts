@@ -124,3 +124,14 @@ test("an uncaught error shows its message, and no long line of the bundle", () =
 
   expect(stderr.slice(0, 4000)).toMatch(/InputError: .*`0` is too small/);
 });
+
+test("printing a generated scenario does not run it", () => {
+  let evaluations = 0;
+  const counted = defineInvariant("counted", () => (evaluations += 1) > 0);
+  const [scenario] = fc.sample(scenarios("raft", { ...SMALL, invariants: [counted] }), { seed: 1, numRuns: 1 });
+
+  expect(fc.stringify(scenario)).toContain("protocol: raft");
+  expect(evaluations).toBe(0);
+  run(scenario!);
+  expect(evaluations).toBeGreaterThan(0);
+});
