@@ -83,6 +83,7 @@ export function jsonOf({ scenario, sweep: matrix, reference, published, protocol
   const { campaign, cells, ranking } = swept;
   const reservations = sweepReservations(swept);
   const notTested = sweepGaps(swept, protocol);
+  const verdict = sweepVerdict(swept);
   return {
     version: 1,
     scenario: scenario.name,
@@ -91,7 +92,8 @@ export function jsonOf({ scenario, sweep: matrix, reference, published, protocol
     seed: matrix.firstSeed,
     runs: campaign.runs,
     events: campaign.events,
-    verdict: sweepVerdict(swept),
+    // The runs that are missing could have failed.
+    verdict: isInterrupted && verdict === "pass" ? "unknown" : verdict,
     ...(ranking && isDesignSweep(matrix) && designJson(matrix, ranking)),
     ...(isInterrupted && { interrupted: true }),
     ...(reservations.length > 0 && { reservations }),

@@ -172,12 +172,12 @@ function emptyPeriodNotes({ setups = [], measure }: SweepPlan, cells: readonly S
   return texts.slice(0, 1);
 }
 
-/** Names the cells whose runs had the same digests with every seed. */
+/** Names the cells whose runs had the same digests and figures with every seed. */
 function identicalNotes(cells: readonly SweptCell[], labelOf: (cell: SweptCell) => string): string[] {
   const withDigests = cells.filter(
     ({ runs, samples }) => runs > 0 && samples.outcomes.every(({ digest }) => digest !== ""),
   );
-  const byRuns = groupBy(withDigests, ({ samples }) => samples.outcomes.map(({ digest }) => digest).join());
+  const byRuns = groupBy(withDigests, ({ samples }) => samples.fingerprint);
   const [first, ...others] = [...byRuns.values()].filter(({ length }) => length > 1);
   if (first === undefined) return [];
 

@@ -1,3 +1,4 @@
+import { knownLevel } from "../../check/known-levels.ts";
 import type { RunOverTime } from "../../metrics/over-time.ts";
 import type { Outcome, OutcomeKind, Qualifiers } from "../jobs/job.ts";
 import type { RunSample } from "../statistics/pooled.ts";
@@ -24,6 +25,8 @@ export class CellSamples {
   faults: Qualifiers["faults"];
   /** The slow timers that were in the same phase at the first fault of every run. */
   lockedTimers: readonly TimerPhase[] = [];
+  /** By the name of an expectation or a measured level: how many runs checked it, and how many violated it. */
+  readonly checks = new Map<string, { checked: number; violated: number }>();
   events = 0;
   virtualNs = 0;
   readonly #metrics: readonly string[];
@@ -63,10 +66,22 @@ export class CellSamples {
     this.lockedTimers = locked.filter((one) => timers.some((other) => isSamePhase(one, other)));
     this.tally.add(outcome);
     this.gaps.add(outcome);
+    this.#countChecks(outcome, metrics);
     this.events += events;
     this.virtualNs += virtualNs;
     this.outcomes.push({ seed, kind, digest, events });
     for (const name of this.#metrics) this.of(name).push(metrics[name] ?? NaN);
+  }
+
+  #countChecks({ checked = [], failures }: Outcome, metrics: Outcome["metrics"]): void {
+    const levels = this.#metrics.filter((name) => knownLevel(name) !== undefined && metrics[name] !== undefined);
+    const violated = [...failures.map(({ name }) => name), ...levels.filter((name) => metrics[name] === 0)];
+    for (const name of new Set([...checked, ...levels])) {
+      const counts = this.checks.get(name) ?? { checked: 0, violated: 0 };
+      counts.checked += 1;
+      if (violated.includes(name)) counts.violated += 1;
+      this.checks.set(name, counts);
+    }
   }
 
   get runs(): number {
@@ -75,6 +90,11 @@ export class CellSamples {
 
   get notes(): Notes {
     return new Map([...remarkNotes(this.tally.remarks, this.#metrics.map(metricOf)), ...this.#notes]);
+  }
+
+  /** Equal for cells whose runs have the same digests, verdicts and figures. A digest does not cover nodes' states. */
+  get fingerprint(): string {
+    return JSON.stringify([this.outcomes, [...this.#values]]);
   }
 
   column(metric: string): Column {

@@ -7,7 +7,7 @@ import { median } from "../../kernel/distribution.ts";
 import { pairsAmong } from "../../scenario/regions/pairs.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { linkConfig } from "../../world/network/link.ts";
-import { guaranteeNames } from "./held.ts";
+import { claimedGuarantees, type ClaimedGuarantee } from "./held.ts";
 import { defaultTimesOf } from "./lengths.ts";
 
 /** Round trips are computed among at most this many zones or nodes, because the number of pairs grows quadratically. */
@@ -37,7 +37,7 @@ export interface CellSetup {
   readonly durationNs: number;
   readonly hasDefaultDuration: boolean;
   readonly hasDefaultStart: boolean;
-  readonly guarantees: readonly string[];
+  readonly guarantees: readonly ClaimedGuarantee[];
   /** The bounds on time that the protocol's guarantees depend on. */
   readonly assumes: NonNullable<Scenario["protocol"]["swarm"]>["assumes"];
   /** For each of the scenario's faults: its start time, or undefined if that is a range or depends on an event. */
@@ -102,7 +102,7 @@ export function setupOf(scenario: Scenario): CellSetup {
     ),
     hasDefaultDuration: defaultTimesOf(scenario).duration,
     hasDefaultStart: defaultTimesOf(scenario).from,
-    guarantees: guaranteeNames(scenario),
+    guarantees: claimedGuarantees(scenario),
     assumes: scenario.protocol.swarm?.assumes,
   };
 }

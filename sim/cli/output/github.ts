@@ -8,9 +8,21 @@ export function command(level: string, file: string | undefined, title: string, 
   return `::${level} ${properties.join(",")}::${escape(message)}`;
 }
 
-/** A text on one line, as in a cell of a table. Nothing in it becomes HTML, a link, a formula or emphasis. */
+/** A web address, with any balanced parentheses, and without the punctuation of the sentence around it. */
+const ADDRESS = /(\b(?:(?:https?|ftp):\/\/|www\.)(?:[^\s<>()`"]|\([^\s<>()`"]*\))+(?<![.,:;!?'*\]]))/i;
+
+const escaped = (text: string): string => text.replace(/[\\|<&`*~$[]|(?<![\p{L}\d])_|_(?![\p{L}\d])/gu, "\\$&");
+
+/** GitHub links a bare address and keeps its backslashes, so it cannot be escaped. Angle brackets protect it instead. */
+function linked(address: string): string {
+  const target = address.replace(/[\\|]/g, encodeURIComponent);
+  return /^www\./i.test(address) ? `[${escaped(address).replaceAll("]", "\\]")}](<http://${target}>)` : `<${target}>`;
+}
+
+/** A text on one line, as in a cell of a table. Nothing in it becomes HTML, a formula or emphasis. Only addresses link. */
 export function tableCell(text: string): string {
-  return text.replace(/\s+/g, " ").replace(/[\\|<&`*~$[]|(?<![\p{L}\d])_|_(?![\p{L}\d])/gu, "\\$&");
+  const parts = text.replace(/\s+/g, " ").split(ADDRESS);
+  return parts.map((part, index) => (index % 2 === 0 ? escaped(part) : linked(part))).join("");
 }
 
 /** A code span in a cell of a table. */

@@ -1,6 +1,7 @@
 /** A sweep's comparison as Markdown, to paste into a design document. It has a column for each cell. */
 import { basename } from "node:path";
 import type { Swept } from "../../app/sweep/sweep.node.ts";
+import type { ClaimedGuarantee } from "../../campaign/sweep/held.ts";
 import { shownUnitOf } from "../../campaign/sweep/names.ts";
 import { cellName } from "../../campaign/sweep/over-time.ts";
 import type { SweepPage } from "../../campaign/sweep/page-data.ts";
@@ -8,7 +9,7 @@ import { assumesText, setupRows } from "../../campaign/sweep/setup-words.ts";
 import { shownMetrics } from "../../campaign/sweep/shown.ts";
 import { preferenceOf } from "../../campaign/sweep/summary.ts";
 import type { SweptCell } from "../../campaign/sweep/sweep.ts";
-import { formatCount } from "../../explain/index.ts";
+import { countOf, formatCount } from "../../explain/index.ts";
 import { metricTitle } from "../../explain/metric-titles.ts";
 import { noiseLegend, noiseMark, seedsText, UNKNOWN_NOTE } from "../../explain/noise.ts";
 import { codeCell, tableCell } from "../output/github.ts";
@@ -67,15 +68,28 @@ function entryOf(metric: string, cell: SweptCell): string {
   return `${text}, ${mark}${seeds && ` (needs ${seeds})`}`;
 }
 
-/** What each design guarantees and assumes, and whether its runs passed. */
+/** A variant inherits its base's claims, whether or not it keeps them. So each comes with what the runs showed. */
+function claimText({ name, limit }: ClaimedGuarantee, { samples, runs }: SweptCell): string {
+  const claim = codeCell(limit === undefined ? name : `${name} ${limit}`);
+  const counts = samples.checks.get(name);
+  if (counts === undefined) return `${claim} (not checked)`;
+
+  const total = countOf(runs, "run");
+  if (counts.violated > 0) return `${claim} (**violated in ${formatCount(counts.violated)} of ${total}**)`;
+  return `${claim} (checked in ${formatCount(counts.checked)} of ${total})`;
+}
+
+/** What each design claims and assumes, and whether its runs passed. */
 function designRows({ planned, campaign }: Swept): string[][] {
   const { cells } = campaign.report;
   const { setups = [] } = planned.sweep;
-  const guarantees = setups.map((setup) => setup.guarantees.map(codeCell).join(", ") || "none");
+  const guarantees = setups.map(
+    (setup, at) => setup.guarantees.map((claim) => claimText(claim, cells[at]!)).join(", ") || "none",
+  );
   const assumptions = setups.map((setup) => assumesText(setup) || "none declared");
   const passed = cells.map(({ kinds, runs }) => `${formatCount(kinds.pass)} of ${formatCount(runs)}`);
   return [
-    ["Guarantees", ...guarantees],
+    ["Guarantees that it claims", ...guarantees],
     ["Bounds on time that it assumes", ...assumptions.map(tableCell)],
     ["Runs that passed", ...passed],
   ];

@@ -48,8 +48,7 @@ export function reportStoredSweep({ name, journal }: FoundShard, settings: Setti
   const base = freeName(usual, [".csv", ".json", ".svg"]);
   const files = { table: `${base}.csv`, result: `${base}.json`, ...writeFigure(planned, campaign.report, base) };
 
-  const complete = jsonOf(planned, campaign, [], [], files);
-  const json = isInterrupted && complete.verdict === "pass" ? { ...complete, verdict: "unknown" as const } : complete;
+  const json = jsonOf(planned, campaign, [], [], files);
   const text = JSON.stringify(json, null, 2);
   writeWhole(files.table, tableOf(campaign.report.cells, planned.sweep.measure), "the table");
   writeWhole(files.result, `${text}\n`, "the result");

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { SweepJson } from "../../../sim/campaign/sweep/json.ts";
+import { tableCell } from "../../../sim/cli/output/github.ts";
 import { splitbrain } from "../cli.ts";
 import { folderWith } from "../hunting.ts";
 
@@ -137,4 +138,37 @@ experiment:
 
   const { stdout } = await splitbrain(["sweep", "s.yaml", "--resume", "--workers", "1"], { cwd });
   expect(stdout).toMatch(/again \| <i> [^]*\n +no clear difference [^]* worse by /);
+});
+
+/** Its followers show no data, which changes no message, and so no digest. */
+const RAFT_THAT_HIDES_ENTRIES = `import { protocols } from "splitbrain";
+const { raft } = protocols;
+export default { ...raft, replicated: (state) => (state.role === "leader" ? raft.replicated(state) : {}) };
+`;
+
+const WITH_VARIANT = `protocol: raft
+nodes: 3
+duration: 2s
+workload: { clients: 1, rate: 10/s, until: 1s }
+experiment: { repeat: 2, cells: { plain: {}, variant: { protocol: ./variant.ts } }, measure: [convergence.time] }
+`;
+
+test("cells with different figures did not run identically, and a claim says whether the runs checked it", async () => {
+  const cwd = folderWith({ "s.yaml": WITH_VARIANT, "variant.ts": RAFT_THAT_HIDES_ENTRIES });
+  const checked = await swept(cwd, "--set", "expect.invariants=true", "--set", "expect.linearizable=true");
+  expect(checked.markdown).not.toContain("ran identically");
+  expect(checked.markdown.match(/`linearizable` \(checked in 2 of 2 runs\)/g)).toHaveLength(2);
+
+  const unchecked = await swept(cwd, "--set", "guarantees=off");
+  expect(unchecked.markdown.match(/`linearizable` \(not checked\)/g)).toHaveLength(2);
+});
+
+// GitHub Flavored Markdown, §6.8: backslash escapes do not work in an autolink. §6.9 says where a bare address ends.
+test.each([
+  ["at https://a.example/d?x=1&y=~z_.", "at <https://a.example/d?x=1&y=~z_>."],
+  ["(https://a.example/Raft_(algorithm)), a_ *b*", "(<https://a.example/Raft_(algorithm)>), a\\_ \\*b\\*"],
+  ["https://a.example/?q=a|b<i>", "<https://a.example/?q=a%7Cb>\\<i>"],
+  ["www.a.example/?x&y", "[www.a.example/?x\\&y](<http://www.a.example/?x&y>)"],
+])("the address in %s stays intact", (text, markdown) => {
+  expect(tableCell(text)).toBe(markdown);
 });
