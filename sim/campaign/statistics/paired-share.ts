@@ -16,9 +16,26 @@ const NEGLIGIBLE_PROBABILITY = 1e-9;
 
 const sumOf = (probabilities: Float64Array): number => probabilities.reduce((sum, probability) => sum + probability, 0);
 
-/** The probability of so many successes or more. */
-const atLeast = (successes: number, count: number, chance: number): number =>
-  sumOf(binomial(count, chance).subarray(successes));
+/** The probability of so many successes or more. An interval needs thousands, so this allocates no distribution. */
+function atLeast(successes: number, count: number, chance: number): number {
+  const odds = chance / (1 - chance);
+  const mode = Math.min(count, Math.floor((count + 1) * chance));
+
+  // The weights are relative to the mode's, and fall on both sides of it.
+  let total = 1;
+  let tail = mode >= successes ? 1 : 0;
+  for (let above = mode + 1, weight = 1; above <= count && weight > NEGLIGIBLE_PROBABILITY; above += 1) {
+    weight *= ((count - above + 1) / above) * odds;
+    total += weight;
+    if (above >= successes) tail += weight;
+  }
+  for (let below = mode - 1, weight = 1; below >= 0 && weight > NEGLIGIBLE_PROBABILITY; below -= 1) {
+    weight *= (below + 1) / (count - below) / odds;
+    total += weight;
+    if (below >= successes) tail += weight;
+  }
+  return tail / total;
+}
 
 /** The fewest gains with which the test favours the first cell. It exceeds `discordant` if no number suffices. */
 function criticalGains(discordant: number): number {
