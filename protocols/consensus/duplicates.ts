@@ -8,11 +8,11 @@
  */
 import {
   givesGuarantees,
+  SortedMap,
   type ClientId,
   type Ctx,
   type Request,
   type SessionGuarantees,
-  type SortedMap,
 } from "../../sim/protocol.ts";
 
 interface ClientAttempts {
@@ -21,8 +21,8 @@ interface ClientAttempts {
 }
 
 export interface ReceivedWrites {
-  /** With session guarantees: the attempts of writes that this node has received. */
-  received: SortedMap<ClientId, ClientAttempts>;
+  /** The attempts of writes that this node has received. Without session guarantees it is undefined, and costs no disk. */
+  received: SortedMap<ClientId, ClientAttempts> | undefined;
 }
 
 type StoreCtx = Pick<Ctx<never, never, Partial<SessionGuarantees>>, "options" | "persist">;
@@ -30,6 +30,7 @@ type StoreCtx = Pick<Ctx<never, never, Partial<SessionGuarantees>>, "options" | 
 /** Records an attempt. Returns false if it was received before. */
 function recordAttempt(state: ReceivedWrites, request: Request): boolean {
   const { client, sequence, attempt } = request;
+  state.received ??= SortedMap.of();
   const known = state.received.get(client);
   const firstOpen = Math.max(known?.firstOpen ?? 1, request.firstOpen);
   if (sequence < firstOpen) return false;
@@ -42,17 +43,19 @@ function recordAttempt(state: ReceivedWrites, request: Request): boolean {
 }
 
 /**
- * With session guarantees, the handler gets each attempt once. `received` must be durable: the record is on disk before
- * any other node sees the write, because a duplicate can arrive after a restart.
+ * With session guarantees, the handler gets each attempt once. A duplicate can arrive after a restart, so `received`
+ * must be durable, and the handler must persist it before it sends anything: with the write, or by {@link saveAttempt}.
  */
 export function ignoringDuplicates<State extends ReceivedWrites, Context extends StoreCtx>(
   handler: (state: State, request: Request, ctx: Context) => void,
 ): typeof handler {
   return (state, request, ctx) => {
-    if (givesGuarantees(ctx.options)) {
-      if (!recordAttempt(state, request)) return;
-      ctx.persist();
-    }
-    handler(state, request, ctx);
+    const isDuplicate = givesGuarantees(ctx.options) && !recordAttempt(state, request);
+    if (!isDuplicate) handler(state, request, ctx);
   };
+}
+
+/** Persists the record of an attempt that the node does not apply at once. */
+export function saveAttempt(ctx: StoreCtx): void {
+  if (givesGuarantees(ctx.options)) ctx.persist();
 }

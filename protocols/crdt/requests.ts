@@ -7,6 +7,7 @@
  */
 import { SortedMap } from "../../sim/protocol.ts";
 import type { NodeId, Request } from "../../sim/protocol.ts";
+import { saveAttempt } from "../consensus/index.ts";
 import { contextOf, dotOf } from "./context.ts";
 import { bufferDelta } from "./deltas.ts";
 import { deliver } from "./operations.ts";
@@ -29,6 +30,7 @@ export function onRead(state: State, request: Request, ctx: CrdtCtx): void {
 /** Applies an update locally. It is persisted before the reply, and before any peer receives it. */
 export function onUpdate(state: State, request: Request, ctx: CrdtCtx): void {
   if (!ctx.rules.isFreshEnough(state, request, ctx)) {
+    saveAttempt(ctx);
     return ctx.reply(request, { type: "redirect", to: redirectTarget(state, request, ctx.nodes) });
   }
   const key = ctx.rules.objectOf(request.key);
@@ -41,6 +43,7 @@ export function onUpdate(state: State, request: Request, ctx: CrdtCtx): void {
   );
   const error = ctx.rules.refuse(payload, update);
   if (error !== undefined) {
+    saveAttempt(ctx);
     for (const peer of peersOf(state, ctx)) ctx.send(peer, { type: "Wanted", key, replica: state.replica });
     return ctx.reply(request, { type: "fail", error });
   }

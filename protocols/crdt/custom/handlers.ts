@@ -8,6 +8,7 @@
  * A stepwise run replays a counterexample from the folder `bare`, and emits an event for each step.
  */
 import { SortedMap, type Ctx, type NodeId, type Request, type Value } from "../../../sim/protocol.ts";
+import { saveAttempt } from "../../consensus/index.ts";
 import { contextOf as contextWith, covers, joinContexts, joinVectors, type Vector } from "../context.ts";
 import { discoverPeer } from "../peers.ts";
 import { isFreshEnough, tokenOf, redirectTarget } from "../sessions.ts";
@@ -120,6 +121,7 @@ function defaultArgument(type: Definition, ctx: CustomCtx): Value {
 
 export function onUpdate(type: Definition, state: CustomState, request: Request, ctx: CustomCtx): void {
   if (!isFreshEnough(state, request, ctx)) {
+    saveAttempt(ctx);
     return ctx.reply(request, { type: "redirect", to: redirectTarget(state, request, ctx.nodes) });
   }
 
@@ -127,7 +129,10 @@ export function onUpdate(type: Definition, state: CustomState, request: Request,
   const replica = checkOut(type, state, key);
   const pickBelow = (limit: number): number => (limit === 1 ? 0 : ctx.pick(Array.from({ length: limit }, (_, n) => n)));
   const update = applyUpdate(type, replica, intentOf(type, state, request, ctx), pickBelow);
-  if (update === undefined) return ctx.reply(request, { type: "fail", error: "no-such-index" });
+  if (update === undefined) {
+    saveAttempt(ctx);
+    return ctx.reply(request, { type: "fail", error: "no-such-index" });
+  }
   checkIn(type, state, key, replica, update, { ...update.saw, [update.replica]: update.nth });
 
   state.context = joinContexts(state.context, contextWith([update.dot]));

@@ -22,7 +22,7 @@ export interface State extends Knowledge {
 export const boot = (): State => ({
   items: SortedMap.of(),
   checksum: 0,
-  received: SortedMap.of(),
+  received: undefined,
   rumours: SortedMap.of(),
   fresh: {},
   joined: [],
