@@ -87,6 +87,7 @@ export function planScenarioHunt(
   // With its own `random`, every run is the scenario as written. A hunt of services starts without added faults anyway.
   const isRunFirst = scenario.deployment === undefined ? scenario.random === undefined : leftOut.length > 0;
   const given: CampaignPlan = {
+    given: loaded.inputDigest && `${loaded.inputDigest()}x${target.rounds ?? 1}`,
     text: document.text,
     file: source.file,
     mutant: target.mutant,

@@ -1,4 +1,5 @@
 /** From a scenario's name on the command line to a checked scenario, with the protocol module that it may name. */
+import { digestOfInput } from "../../campaign/journal/given.ts";
 import { resolve } from "node:path";
 import { isMap, visit, type Node } from "yaml";
 import { protocols } from "../../../protocols/index.ts";
@@ -62,7 +63,12 @@ export async function loadSource(source: ScenarioSource, options: LoadOptions): 
 
 async function load(source: ScenarioSource,
   { seed, mutant, overrides, isOneRun, isReal, say, images, cpuLimitMs }: LoadOptions): Promise<LoadedScenario> {
-  const files = (name: string) => readBeside(source, name);
+  const contents = new Map<string, string | undefined>();
+  const files = (name: string) => {
+    const content = readBeside(source, name);
+    contents.set(name, content);
+    return content;
+  };
   const parse = (known: Registry, changes?: Changes): Scenario =>
     loadText({ text: source.text, file: source.file, protocols: known, files, writtenBy: source.writtenBy },
       { overrides, seed, mutant, isOneRun, isReal, ...changes });
@@ -81,7 +87,8 @@ async function load(source: ScenarioSource,
   const renew = module && (() =>
     parse(registryOf({ ...modules, module: { ...module, protocol: module.renew() } })));
   const { slug, folder } = source;
-  const loaded = { ...modules, registry, renew, parseWith: parse, slug, folder };
+  const inputDigest = () => digestOfInput(source.text, overrides, [...contents]);
+  const loaded = { ...modules, registry, renew, parseWith: parse, slug, folder, inputDigest };
   if (scenario.deployment !== undefined && images !== undefined) {
     const parseWith = (more: readonly Override[], own: number | undefined): Scenario =>
       parse(registry, { overrides: [...overrides, ...more], seed: own });

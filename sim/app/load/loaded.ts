@@ -33,6 +33,8 @@ export interface LoadedScenario extends Limit {
   /** The same scenario with other copies of its modules. */
   readonly parseWith?: ((registry: Registry) => Scenario) | undefined;
   readonly slug: string | undefined;
+  /** A digest of the scenario, its overrides and the files that it names, as the user gave them. */
+  readonly inputDigest?: (() => string) | undefined;
   /** The folder in which the scenario's files and modules are looked up. */
   readonly folder: string;
   /** Set if it has images, and `images` was given. */

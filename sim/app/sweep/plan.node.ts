@@ -50,7 +50,8 @@ export async function planSweep(name: string, target: SweepTarget): Promise<Name
     budget: target.budget,
     ...plannedModules(loaded),
   });
-  return { ...planned, slug: slugFor(loaded), folder: loaded.folder, loaded };
+  const plan = { ...planned.plan, given: loaded.inputDigest?.() };
+  return { ...planned, plan, slug: slugFor(loaded), folder: loaded.folder, loaded };
 }
 
 function slugFor({ slug, scenario }: LoadedScenario): string {

@@ -1,9 +1,13 @@
 /** The plan that `--resume` continues. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { asJournalled } from "../../campaign/design/resume.ts";
-import { JournalError } from "../../campaign/journal/journal.ts";
+import { isSameCell } from "../../campaign/journal/given.ts";
+import { isSameScenario, JournalError, MATRIX, type JournalHeader } from "../../campaign/journal/journal.ts";
+import { cellsOf } from "../../campaign/sweep/matrix.ts";
+import type { SweepPlan } from "../../campaign/sweep/sweep.ts";
 import { readJournalFile } from "../../campaign/workers/journal-file.ts";
+import { equal } from "../../data/equal.ts";
+import { VERSION } from "../../version.ts";
 import { resumedSlug } from "../files/resumed-slug.ts";
 import type { NamedSweep } from "./plan.node.ts";
 
@@ -26,16 +30,42 @@ export function resumedSweep(named: NamedSweep, { resume, folder }: Resuming): N
   const renamed = withResumedSlug(named, { resume, folder });
   if (!resume) return renamed;
   try {
-    const journal = readJournalFile(journalPath(renamed, folder));
-    const planned = { ...renamed, plan: { ...renamed.plan, storedBy: journal?.header.plan.storedBy } };
-    if (planned.sweep.design !== undefined) return asJournalled(planned, journal?.header);
-    if (planned.plan.question === undefined) return planned;
-    if (journal === undefined || journal.header.plan.question !== undefined) return planned;
-    // Earlier releases checked nothing in the sweep of a question.
-    return { ...planned, plan: { ...planned.plan, overrides: journal.header.plan.overrides, question: undefined } };
+    const header = readJournalFile(journalPath(renamed, folder))?.header;
+    return header === undefined || header.program === VERSION ? renamed : asJournalled(renamed, header);
   } catch (error) {
     // The campaign reports a journal that is missing or damaged when it opens it.
     if (error instanceof JournalError) return renamed;
     throw error;
   }
+}
+
+type Matrix = Pick<SweepPlan, "cells" | "design">;
+
+/** If the user's input is unchanged, the sweep goes on with what the journal's release derived from it. */
+function asJournalled(named: NamedSweep, { plan: begun, steering = "" }: JournalHeader): NamedSweep {
+  if (!steering.startsWith(MATRIX)) return named;
+  const stored = JSON.parse(steering.slice(MATRIX.length)) as Matrix | Matrix["cells"];
+  const matrix = "cells" in stored ? stored : { cells: stored };
+
+  const labelsOf = ({ cells }: Matrix) => cells.map(({ settings }) => settings);
+  const isSameInput =
+    begun.given === undefined ? hasSameSettings(named, begun.text, matrix) : begun.given === named.plan.given;
+  if (!isSameInput || !equal(labelsOf(matrix), labelsOf(named.sweep))) return named;
+
+  const { text, overrides, question, storedBy } = begun;
+  const plan = { ...named.plan, text, overrides, question, storedBy };
+  return { ...named, plan, sweep: { ...named.sweep, ...matrix } };
+}
+
+/** For a journal that has no digest of its input. */
+function hasSameSettings({ plan, sweep, experiment }: NamedSweep, text: string, { cells, design }: Matrix): boolean {
+  if (!isSameScenario(text, plan.text)) return false;
+  if (sweep.design === undefined) {
+    const given = cellsOf(experiment.axes);
+    return !design && cells.length === given.length && cells.every((cell, at) => isSameCell(cell, given[at]!));
+  }
+
+  // Up to 0.19, a design also had a `revision`.
+  const asStored = JSON.stringify([cells, { ...design, revision: undefined }]);
+  return asStored === JSON.stringify([sweep.cells, sweep.design]);
 }

@@ -84,12 +84,9 @@ export function rankingOf(plan: DesignSweep, { candidates, isComplete, hunts = [
   const finalists = qualified.filter(({ isConfirmed }) => isConfirmed || candidates.length === 1);
   const worstCase = (row: RankedCell): number => scoreOf(runCriterion(design), row.losses[0]?.objective);
   // A design has one risk for each constraint that held without a guarantee, one for a growing backlog, and one for
-  // discarded writes. A search begun by release 0.10 or earlier has no `revision`, and ignores risks to keep its
-  // winner.
+  // discarded writes.
   const risks = (row: RankedCell): number =>
-    design.revision
-      ? unguaranteedIn(plan, row).length + Number(row.backlog !== undefined) + Math.sign(discardedIn(row))
-      : 0;
+    unguaranteedIn(plan, row).length + Number(row.backlog !== undefined) + Math.sign(discardedIn(row));
   const tiedFinalists = finalists
     .filter((row, index) => index === 0 || isTied(design, row.runs, finalists[0]!.runs, finalists.length - 1))
     .filter((row) => !isAlwaysBehind(design, candidates[row.cell]!.healthy, candidates[finalists[0]!.cell]!.healthy))

@@ -193,8 +193,8 @@ const isSameModule = (a: NamedModule | undefined, b: NamedModule | undefined): b
 const hasSameOtherModules = ({ otherModules = [] }: JournalHeader, ours: JournalHeader): boolean =>
   otherModules.every((module, index) => isSameModule(module, ours.otherModules?.[index]));
 
-/** The profile is measured, not chosen, and varies between versions. A rerun's digest shows whether that matters. */
-const chosen = ({ swarm }: JournalHeader["plan"]): unknown => swarm && { ...swarm, profile: undefined };
+/** The other settings of the generator are derived, and vary between releases. */
+const chosen = ({ swarm }: JournalHeader["plan"]): unknown => swarm && [swarm.defaultOptions];
 
 /** What of a shard must be the same for it to be carried on. */
 function sharing({ shard }: JournalHeader): unknown {
@@ -203,7 +203,7 @@ function sharing({ shard }: JournalHeader): unknown {
 
 const encoder = new TextEncoder();
 
-function digestOf(text: string): string {
+export function digestOf(text: string): string {
   const digest = new Digest();
   digest.update(encoder.encode(text));
   return digest.hex();

@@ -78,10 +78,6 @@ export function isWalkPosition(position: number): boolean {
 
 export const walkTurn = (position: number): boolean => isWalkPosition(position) && isTaken(sliceAt(position));
 
-/** A run by itself also walks at an even seed, which the commands of earlier releases rely on. */
-export const hasWalks = (position: number, { isAlone }: Job): boolean =>
-  walkTurn(position) || (isAlone === true && focusTurn(position));
-
 export function stepsOfSlice(slice: number, { scaledToMs, events }: Pick<Outcome, "scaledToMs" | "events">): number {
   const share = inRound(2 * slice) < EARLY.untilPosition ? EARLY.share : 1;
   const usual = share * Math.min(SLICE.mostSteps, SLICE.leastSteps + SLICE.stepsPerEvent * events);

@@ -11,7 +11,6 @@
  */
 import { looksAtEnd } from "../../observe/checks/rules/calm.ts";
 import { promisesUnder } from "../../scenario/protocol/promises.ts";
-import { isBefore } from "../../scenario/versions/release.ts";
 import type { FaultWindow, RunContext } from "./context.ts";
 import { clientCount, type SwarmData } from "./data.ts";
 import { factor, type Factor } from "./design.ts";
@@ -81,10 +80,9 @@ function canShowProgress({ allows }: RunContext, { workload, network }: SwarmDat
 }
 
 function choosesRecovery(context: RunContext, base: SwarmData): boolean {
-  const { protocol, options, kind, choose, storedBy } = context;
+  const { protocol, options, kind, choose } = context;
   const isChosenEnding = kind !== "tiny" && choose(ENDING) !== "stop and read";
-  // An earlier release's journal can be resumed only if its seeds keep their endings.
-  const favoursRecovery = "progress" in promisesUnder(protocol, options) && !isBefore(storedBy, 19);
+  const favoursRecovery = "progress" in promisesUnder(protocol, options);
   if (!favoursRecovery) return isChosenEnding && base.workload?.["retry"] !== false;
 
   // Only a recovery can show `progress`, so a protocol that guarantees it gets one in most runs.

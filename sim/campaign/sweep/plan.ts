@@ -20,7 +20,7 @@ import type { SweepPlan } from "./sweep.ts";
 import { DESIGN_REPEAT, planDesign } from "../design/plan.ts";
 import { planQuestionChecks } from "../checks/question.ts";
 
-export interface SweepSettings extends Omit<CampaignPlan, "text" | "overrides" | "measure"> {
+export interface SweepSettings extends Omit<CampaignPlan, "given" | "text" | "overrides" | "measure"> {
   /** Seeds per cell, in place of the experiment's `repeat`. */
   readonly runs?: number | undefined;
   /** The overrides of the command line, which the scenario has already. */

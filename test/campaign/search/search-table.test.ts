@@ -137,7 +137,7 @@ test.each(Object.keys(bundled))("%s survives the basic faults that its first run
 });
 
 test("a hunt of one run has its seed's walks", async () => {
-  const words = ["hunt", "lww-register", "--seed", "32", "--runs", "1", "--workers", "1", "--json"];
+  const words = ["hunt", "lww-register", "--seed", "4", "--runs", "1", "--workers", "1", "--json"];
   const { stdout } = await splitbrain(words, { cwd: emptyFolder() });
   expect(JSON.parse(stdout).operations.walks).toBeGreaterThan(0);
 });

@@ -65,6 +65,29 @@ test("--resume decides by the digest, not the version, and its refusal names a c
   expect(result.warnings?.[0]).toMatch(/Splitbrain 0\.1\.0 recorded.*seed 1 had the digest 0123456789abcdef/);
 });
 
+test("another release's journal is matched by the user's input, whatever it derived from that", async () => {
+  const scenario = "protocol: lww-register\nduration: 12s\nworkload: { rate: 2/s }\nfaults: [{ random: {} }]\n";
+  const cwd = folderWith({ "quick.yaml": scenario });
+  const resume = (...more: string[]) =>
+    splitbrain(["hunt", "quick.yaml", "--runs", "1", "--workers", "1", "--resume", ...more], { cwd });
+  await resume();
+
+  // A journal before 0.20 has no digest of its input.
+  for (const digest of [{}, { given: undefined }]) {
+    editFile(join(cwd, JOURNAL), {
+      header: ({ plan, ...header }) => {
+        const text = plan.text.replaceAll(/, "ifApplies": true/g, "");
+        return { ...header, program: "0.19.0", plan: { ...plan, ...digest, text } };
+      },
+    });
+    expect(readFileSync(join(cwd, JOURNAL), "utf8")).not.toContain('ifApplies\\": true');
+    expect((await resume()).stderr).toContain("resuming after 1 run");
+    for (const change of ["nodes=4", "expect.linearizable=true", "expect.progress={within: 2s}"]) {
+      expect((await resume("--set", change)).stderr, change).toContain("belongs to a different hunt");
+    }
+  }
+});
+
 test("merge repeats the report of a whole hunt, and still prints it when the protocol's module is gone", async () => {
   const cwd = folderWith(sometimes);
   const hunted = await huntJson(["mine.yaml", "--runs", "16", "--workers", "1"], cwd);
