@@ -59,7 +59,7 @@ const percentDecoded = (text: string): string =>
   new URLSearchParams(`text=${text.replace(/[+&]/g, encodeURIComponent)}`).get("text")!;
 
 /** A driver sends a URL's password alone, and a log has a key's lines one by one. */
-function partsOf(value: string): string[] {
+export function partsOf(value: string): string[] {
   const matches = PASSWORDS.flatMap((pattern) => [...value.matchAll(pattern)]);
   const passwords = matches.map((match) => match.slice(1).join(""));
   const lines = value.split("\n").map((line) => line.trim());

@@ -72,14 +72,39 @@ test("a value that is truncated without an ellipsis is masked, and a text that o
   const { mask } = new Secrets([], ["made-up-0123456789/abcdef", "http://localhost:3000"]);
   expect(mask("printed `made-up-0123456789/a`")).toBe("printed `********************`");
   expect(mask("?key=made-up-0123456789%2")).toBe("?key=******************%2");
-  expect(mask("http://localhost:5005 made-up-01")).toBe("http://localhost:5005 made-up-01");
+  expect(mask("http://localhost:5005 made-up")).toBe("http://localhost:5005 made-up");
 });
 
 test("so is a value whose front is cut off, as in the tail of a program's output", () => {
   const { mask } = new Secrets([], ["made-up-0123456789/abcdef", "http://localhost:3000"]);
   expect(mask("p-0123456789/abcdef was refused")).toBe("******************* was refused");
   expect(mask("printed `0123456789/abcdef`")).toBe("printed `*****************`");
-  expect(mask("ws://localhost:3000 9/abcdef")).toBe("ws://localhost:3000 9/abcdef");
+  expect(mask("ws://localhost:3000 /abcdef")).toBe("ws://localhost:3000 /abcdef");
+});
+
+test("every piece of eight or more characters is masked, wherever it starts and whatever surrounds it", () => {
+  const secret = "made7UpKey2Vw9Lp4Rt6Y";
+  const { mask } = new Secrets([], [secret]);
+  for (let from = 0; from < secret.length; from += 1) {
+    for (let until = from + 1; until <= secret.length; until += 1) {
+      const piece = secret.slice(from, until);
+      expect(mask(`0${piece}0`)).toBe(`0${piece.length < 8 ? piece : "*".repeat(piece.length)}0`);
+    }
+  }
+});
+
+test.each([
+  ["a word", "warehousing", "warehousing"],
+  ["a word with more of the secret", "warehousing-7", "*************"],
+  ["the scenario's text", "Tenant_0042", "Tenant_0042"],
+  ["what only the description quotes", "Q9x8Z7c6", "********"],
+  ["a scheme", "postgres://other", "postgres://other"],
+  ["a host and port", "at db-1.example:5432/", "at db-1.example:5432/"],
+  ["a short password beside them", "pp:pW1@db-1.ex", "******@db-1.ex"],
+])("the pieces that stay: %s", (_, text, shown) => {
+  const values = ["warehousing-7-Tenant_0042-Q9x8Z7c6-end", "postgres://app:pW1@db-1.example:5432/shop"];
+  const secrets = new Secrets([], values).addScenario("description: got Q9x8Z7c6\nenv: { T: Tenant_0042 }\n");
+  expect(secrets.mask(text)).toBe(shown);
 });
 
 test("a value is masked where a shortened text resumes inside it", () => {

@@ -41,9 +41,13 @@ export type FolderContents = "masked" | "runs" | "serviceSweep";
 
 /** Also outside a repository, because `git init` may come later. */
 export function hideFromGit(folder: string, contents: FolderContents): void {
-  const { dirname } = builtin("path");
-  for (let above = folder; dirname(above) !== above; above = dirname(above)) {
+  const { existsSync, realpathSync } = builtin("fs");
+  const { dirname, join, resolve } = builtin("path");
+  // `.splitbrain/../out`, or a link in `.splitbrain`, is not inside it.
+  for (let above = realpathSync(resolve(folder)); dirname(above) !== above; above = dirname(above)) {
     if (isDefaultFolder(above)) return append(above, ["*"]);
+    // Git reads no `.gitignore` above a repository's root.
+    if (existsSync(join(above, ".git"))) break;
   }
   if (contents === "masked") return;
   append(folder, contents === "serviceSweep" ? [...UNMASKED, ...OF_SERVICE_SWEEPS] : UNMASKED, HEADING);

@@ -45,6 +45,7 @@ export async function merge(
   const fingerprints = found.flatMap(({ journal }) => journal.header.secrets ?? []);
   if (stored.scenario === undefined && fingerprints.length === 0) caller.warn(UNKNOWN_SECRETS);
   const recorded = new Secrets([result.files.journal, ...(stored.scenario?.world.nodes ?? [])]);
+  for (const { journal } of found) recorded.addScenario(journal.header.plan.text);
   recorded.lookFor(fingerprints);
   return recorded.maskData(current);
 }

@@ -25,6 +25,7 @@ export function noteScenario(scenario: Scenario): void {
   if (known === undefined || scenario.deployment === undefined) return;
   hasServices = true;
   known.addNames([scenario.name, scenario.file, ...scenario.world.nodes]);
+  known.addScenario(scenario.source);
   for (const value of secretValuesOf(scenario)) known.add(value);
 }
 

@@ -5,7 +5,9 @@ import { Secrets } from "./secrets.ts";
 
 /** `paths` are those that a report names. */
 export const secretsOf = (scenario: Scenario, paths: readonly string[] = []): Secrets =>
-  new Secrets([scenario.name, scenario.file, ...scenario.world.nodes, ...paths], secretValuesOf(scenario));
+  new Secrets([scenario.name, scenario.file, ...scenario.world.nodes, ...paths], secretValuesOf(scenario)).addScenario(
+    scenario.source,
+  );
 
 /** A failure file's description quotes the failed assertion. A run reads all the rest, so that stays. */
 export function maskedFailureFile(text: string, scenario: Scenario, secrets?: Secrets): string {

@@ -5,9 +5,18 @@
  * The mask has the secret's length, so that `Content-Length` and the lengths in binary protocols stay right.
  */
 import { layersOf, positionsBefore } from "../../trace/escapes.ts";
-import { forEachCandidate, hashOf, MIN_SECRET_LENGTH, spellingsOf, startOf } from "../../trace/fingerprints.ts";
+import {
+  forEachCandidate,
+  hashOf,
+  MIN_SECRET_LENGTH,
+  partsOf,
+  spellingsOf,
+  startOf,
+} from "../../trace/fingerprints.ts";
 import type { Fingerprint } from "../../trace/fingerprints.ts";
 import { credentialsIn } from "./credentials.ts";
+import { Pieces } from "./pieces.ts";
+import { rewriteDescription } from "../../scenario/services/secrets.ts";
 
 /** Returns a text of the same length. */
 export type Rewrite = (text: string) => string;
@@ -15,8 +24,8 @@ export type Rewrite = (text: string) => string;
 /** What follows a value that a report or a test runner has truncated. */
 const ELLIPSIS = /^['" ]?(…|\.\.\.)/;
 /**
- * Much text is truncated without an ellipsis. A secret's start or end of this length is masked unless the word
- * continues in another way. A shorter one may be an ordinary word, such as the `postgres` of a URL.
+ * A secret's start or end of this length is masked unless the word continues in another way. Unlike `Pieces`, this has
+ * no exceptions, and also applies to base64 and hex.
  */
 const MIN_UNMARKED_LENGTH = 16;
 
@@ -63,16 +72,17 @@ function withAsterisks(text: string, bounds: readonly number[], keepsLines: bool
 }
 
 export class Secrets {
-  readonly #names: Set<string>;
+  readonly #names = new Set<string>();
   readonly #values = new Set<string>();
   readonly #spellings = new Map<number, string[]>();
   /** The long spellings again, indexed by their last characters. */
   readonly #spellingsByEnd = new Map<number, string[]>();
+  readonly #pieces = new Pieces();
   readonly #fingerprints = new Map<number, Fingerprint[]>();
 
   /** `names` are those of nodes and files. A value such as `DB_HOST=database` stays, because a report needs them. */
   constructor(names: readonly string[], values: readonly string[] = []) {
-    this.#names = new Set(names);
+    this.addNames(names);
     for (const value of values) this.add(value);
   }
 
@@ -86,12 +96,25 @@ export class Secrets {
 
   /** It applies to the secrets that are added afterwards. */
   addNames(names: readonly string[]): void {
-    for (const name of names) this.#names.add(name);
+    for (const name of names) {
+      this.#names.add(name);
+      this.#pieces.addPublic(name);
+    }
+  }
+
+  /** A piece that the scenario's text has is no secret. A failure's description may quote one, so it does not count. */
+  addScenario(source: string): this {
+    this.#pieces.addPublic(rewriteDescription(source, () => ""));
+    return this;
   }
 
   add(value: string): void {
     if (this.#values.has(value)) return;
     this.#values.add(value);
+    // The lines of a long value are parts too, and have no indentation.
+    const lines = partsOf(value).filter((part) => !part.includes("\n"));
+    for (const line of lines.flatMap(layersOf)) this.#pieces.add(line);
+
     for (const spelling of spellingsOf(value)) {
       const isName = [...this.#names].some((name) => name.includes(spelling));
       if (isName) continue;
@@ -135,7 +158,7 @@ export class Secrets {
 
   /** The start and the end of each stretch of secrets, in ascending order. */
   #boundsIn(text: string): number[] {
-    const matches: { at: number; length: number }[] = [];
+    const matches = this.#pieces.matchesIn(text);
     forEachCandidate(text, this.#spellings, (secret, at) => {
       matches.push({ at, length: matchedLength(text, at, secret) });
     });

@@ -72,6 +72,7 @@ function rewriteRecords(trace: Trace, rewrite: Rewrite, sink?: TraceSink): void 
 }
 
 export function learnFromTrace(secrets: Secrets, trace: Trace): void {
+  secrets.addScenario(trace.header.source);
   secrets.lookFor(trace.header.secrets ?? []);
   rewriteRecords(trace, secrets.learn);
   rewriteData([trace.footer.result, trace.footer.story], secrets.learn);
