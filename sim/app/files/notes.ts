@@ -17,7 +17,7 @@ export function fileNotes(changes: readonly FileChange[]): string[] {
   for (const change of changes) {
     const { path, to } = change;
     if (change.type === "renamed") {
-      const reason = change.isInUse ? "is in use by another command" : "was not written by Splitbrain";
+      const reason = change.isInUse ? "is in use by another command" : "is not in Splitbrain's record of its output";
       notes.push(`note: ${path} ${reason}, so it stays, and the new file is ${to}`);
     } else if (change.isEdited) notes.push(`note: ${path} has been changed, so it was kept as ${to}`);
     else earlier.push(to);

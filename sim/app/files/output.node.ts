@@ -6,6 +6,7 @@ import type { HistoryEvent } from "../../check/history.ts";
 import type { RunResult } from "../../result/result.ts";
 import { TraceFile } from "../../trace/file.node.ts";
 import { UsageError } from "../../input/usage-error.ts";
+import { OUTPUT_NAME } from "./earlier-output.ts";
 import { DEFAULT_FOLDER, GIT_IGNORE, hideFromGit, isIgnoredWhole, type FolderContents } from "./git-ignore.ts";
 import { freeName, publish, save } from "./ownership.ts";
 import { claimPartFile } from "./part-file.ts";
@@ -44,7 +45,6 @@ const hasOnlyBookkeeping = (folder: string): boolean =>
 
 /** A run's history or a campaign's journal. The names of its other files start in the same way. */
 const HISTORY_OR_JOURNAL = /^(.+?)(-seed\d+|\.counterexample|\.stuck).*\.(history|hunt|sweep)\.jsonl$/;
-const OUTPUT_NAME = /-seed\d+[.-]|\.(failure|original|counterexample|stuck|assess)\b/;
 
 /**
  * Up to 0.18, no record said which files are ours. Without this, they would keep their names for good, and a script

@@ -11,6 +11,7 @@
  * The library uses this file too, and is also bundled for browsers, so Node's modules come from `builtin`.
  */
 import { builtin } from "../../platform/machine.ts";
+import { isOfEarlierRelease } from "./earlier-output.ts";
 import { isLockedHere, lock, unlock, unlockAll } from "./locks.ts";
 import { claimPartFile, numbered } from "./part-file.ts";
 import { hashOfFile, hashOfText, OF_EARLIER_RELEASE, record, recordOf, type WrittenFile } from "./record.ts";
@@ -69,6 +70,7 @@ function reserve(path: string): "foreign" | "inUse" | undefined {
 
   const status = contentStatus(path);
   if (status === undefined) return undefined;
+  if (status.isFile() && recordOf(path) === undefined && isOfEarlierRelease(path)) record(path, OF_EARLIER_RELEASE);
   const isForeign = status.isSymbolicLink() || recordOf(path) === undefined;
   // A command that ran beside this one may already have ended, and reported the file.
   const isNew = Math.floor(status.mtimeMs) > command.startMs && status.mtimeMs <= Date.now() + 1;
@@ -124,10 +126,21 @@ function occupantOf(path: string): Occupant | undefined {
   return { written, isUnchanged: written !== undefined && written.content === hashOfFile(path) };
 }
 
-/** Renames a file to `.old`. An earlier `.old` is replaced only if it is ours and unchanged; `.old2` comes next. */
+/** Nothing reproduces a saved scenario, whereas a trace or a page can be made again from one. */
+const SCENARIO = /\.yaml$/;
+
+/**
+ * Renames a file to `.old`, or else to `.old2` and so on. An earlier `.old` is replaced only if it is ours and
+ * unchanged, and a scenario only by an identical one.
+ */
 function setAside(path: string, { written, isUnchanged }: Occupant): void {
   const { existsSync, renameSync } = builtin("fs");
-  const isAvailable = (name: string): boolean => occupantOf(name)?.isUnchanged ?? !existsSync(name);
+  const isExpendable = (earlier: Occupant): boolean =>
+    earlier.isUnchanged && (!SCENARIO.test(path) || earlier.written?.content === hashOfFile(path));
+  const isAvailable = (name: string): boolean => {
+    const earlier = occupantOf(name);
+    return earlier === undefined ? !existsSync(name) : isExpendable(earlier);
+  };
   let to = `${path}.old`;
   for (let number = 2; !isAvailable(to); number += 1) to = `${path}.old${number}`;
 

@@ -100,7 +100,8 @@ describe.each(COMMANDS)("%s", (command) => {
 
     expect(names.filter((name) => contents.get(name) !== MINE)).toEqual([]);
     expect(contents.size).toBe(2 * names.length);
-    const [, renamed = ""] = /was not written by Splitbrain, so it stays, and the new file is (\S+)/.exec(stderr) ?? [];
+    const [, renamed = ""] =
+      /is not in Splitbrain's record of its output, so it stays, and the new file is (\S+)/.exec(stderr) ?? [];
     expect(contents.get(relative(out, join(cwd, renamed))) ?? MINE).not.toBe(MINE);
   });
 });
