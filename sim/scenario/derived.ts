@@ -20,6 +20,7 @@ const DROPPED_BY: { readonly [key: string]: readonly Derivation[] } = {
   catches: ["live", "compared"],
   expect: ["secondRun", "compared"],
   guarantees: ["compared"],
+  requiredInvariants: ["compared"],
   sometimes: ["secondRun", "shrunk", "shrunkUnmonitored", "compared"],
   experiment: ["secondRun", "shrunk", "shrunkUnmonitored", "compared"],
   incident: ["secondRun", "varied", "shrunk", "shrunkUnmonitored", "live", "compared"],

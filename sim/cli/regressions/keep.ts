@@ -7,6 +7,7 @@ import { existsSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { parseDocument } from "yaml";
 import { maskedFailureFile } from "../../app/secrets/scenario.ts";
+import type { Invariant } from "../../protocol.ts";
 import { protocolOf } from "../../scenario/parse.ts";
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
@@ -23,7 +24,7 @@ import { savedText } from "../../app/files/scenario-file.node.ts";
 import { projectRoot } from "../../app/load/project.node.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
-import { applyOverrides } from "../../scenario/reading/overrides.ts";
+import { applyOverrides, type Override } from "../../scenario/reading/overrides.ts";
 import { explicitTransport } from "../../scenario/cluster/transport.ts";
 import { withSettings as withOverrides } from "../../scenario/versions/explicit.ts";
 import { releaseByName, releaseIn } from "../../scenario/versions/release.ts";
@@ -125,17 +126,27 @@ async function copyOf(source: ScenarioSource, path: string, home: string, args: 
   const withFiles = withConfigurationPaths(moved, home, folder);
   const text = withFiles ?? moved;
 
-  const { scenario } = await loadSource(
+  const { scenario, invariants } = await loadSource(
     { ...source, text, folder },
     { seed: undefined, mutant: undefined, overrides: [] },
   );
-  const kept = maskedFailureFile(withOverrides(text, explicitTransport(scenario)), scenario);
+  const settings = [...explicitTransport(scenario), ...requiredInvariants(text, scenario.name, invariants?.list)];
+  const kept = maskedFailureFile(withOverrides(text, settings), scenario);
   return {
     path,
     text: kept,
     isKept: [text, kept].includes(disk.read(path)!),
     hasCopiedSettings: scenario.configuration !== undefined && withFiles === undefined,
   };
+}
+
+/** A failure's title has the name of the violated invariant, which its module may lose later. */
+function requiredInvariants(text: string, title: string, invariants: readonly Invariant[] = []): Override[] {
+  const names = invariants.map(({ name }) => name).filter((name) => title.includes(name));
+  // The others are only a part of that name.
+  const [violated] = names.toSorted((a, b) => b.length - a.length);
+  if (violated === undefined || parseDocument(text).has("requiredInvariants")) return [];
+  return [{ path: "requiredInvariants", value: JSON.stringify([violated]) }];
 }
 
 /** The user chooses the name of a kept failure, so another file of that name is an error. */

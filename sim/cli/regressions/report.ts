@@ -103,13 +103,18 @@ export function keptLines(kept: Kept, { paint, columns }: Terminal): string[] {
   ];
 }
 
-export function summaryLine(failures: readonly Kept[]): string {
+export const unusableLine = (file: string, { paint }: Terminal): string => `${paint.red("!")} ${file} cannot run`;
+
+/** `notRun` are the files that cannot run. */
+export function summaryLine(failures: readonly Kept[], notRun: readonly string[] = []): string {
   // A shrunk failure and its original count as one.
   const count = (files: readonly Kept[]): number => new Set(files.map(({ file }) => failureOf(file))).size;
   const failed = count(failures.filter(({ verdict }) => verdict === "fail"));
   const unknown = count(failures.filter(({ verdict }) => verdict === "unknown"));
   const total = countOf(count(failures), "kept failure");
-  if (failed !== 0) return `FAIL: ${failed} of ${total} occurred again`;
+  const errors = notRun.length === 0 ? "" : `${countOf(notRun.length, "file")} cannot run`;
+  if (failed !== 0) return `FAIL: ${failed} of ${total} occurred again${errors && `, and ${errors}`}`;
+  if (errors !== "") return `ERROR: ${errors}`;
   if (unknown !== 0) return `UNKNOWN: ${unknown} of ${total} had no verdict`;
   const withReservations = count(failures.filter((kept) => remarksIn(kept).some(isInVerdictLine)));
   const runs = countOf(failures.flatMap(({ attempts }) => attempts).length, "run");

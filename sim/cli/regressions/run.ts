@@ -17,10 +17,12 @@ import { huntSettings } from "../hunt/options.ts";
 import { loadSource } from "../../app/load/load-scenario.node.ts";
 import { findScenario } from "../../app/load/namesake.node.ts";
 import { DEFAULT_FOLDER, prepareFolder, writeWhole } from "../../app/files/output.node.ts";
+import { reportFailure } from "../output/failure.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { KEPT_FOLDER } from "../../platform/folders.ts";
+import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { variationOf } from "./nearby.ts";
-import { attemptRemarks, keptLines, summaryLine, type Attempt, type Kept } from "./report.ts";
+import { attemptRemarks, keptLines, summaryLine, unusableLine, type Attempt, type Kept } from "./report.ts";
 import { runVariations } from "./variations.ts";
 import { savedText } from "../../app/files/scenario-file.node.ts";
 import type { LoadedScenario } from "../../app/load/loaded.ts";
@@ -47,6 +49,20 @@ function filesOf(paths: readonly string[]): string[] {
   return [...new Set(files)];
 }
 
+/** Read before any file runs, so that a wrong flag is not blamed on each file. */
+function flagsOf(args: Args) {
+  const budget = budgetOf(args);
+  return {
+    nearby: args.whole("nearby", 0, MAX_NEARBY) ?? DEFAULT_NEARBY,
+    options: loadOptionsOf(args),
+    budget,
+    settings: { ...huntSettings(args), mostEvents: budget.mostEvents },
+    folder: args.text("out") ?? DEFAULT_FOLDER,
+  };
+}
+
+type Flags = ReturnType<typeof flagsOf>;
+
 /** Summarizes one run. Its `detail` says why the run was aborted (`givenUp`), or else which check did not pass. */
 function attemptOf(result: RunResult, { scenario }: LoadedScenario): Attempt {
   const { seed, verdict, expectations, givenUp } = result;
@@ -59,12 +75,9 @@ function attemptOf(result: RunResult, { scenario }: LoadedScenario): Attempt {
 /**
  * Runs one file and its variations. A variation that fails is saved as a scenario. Undefined if it was interrupted.
  */
-async function runKept(file: string, nearby: number, args: Args, terminal: Terminal): Promise<Kept | undefined> {
+async function runKept(file: string, flags: Flags, terminal: Terminal): Promise<Kept | undefined> {
+  const { nearby, options, budget, settings, folder } = flags;
   const source = await findScenario(file);
-  const options = loadOptionsOf(args);
-  const budget = budgetOf(args);
-  const settings = { ...huntSettings(args), mostEvents: budget.mostEvents };
-
   const loaded = await loadSource(source, options);
   // The `false` is `isQuiet`.
   const { result } = await simulate(loaded, { purpose: "report" }, budget, callerOf(terminal, false));
@@ -86,39 +99,61 @@ async function runKept(file: string, nearby: number, args: Args, terminal: Termi
   const { seed, overrides } = variationOf(loaded.scenario, failed.number);
   const changes = { images: undefined, seed, overrides };
   const varied = await loadSource({ ...source, text: loaded.scenario.source }, { ...options, ...changes });
-  return { file, verdict: "fail", attempts, rerun: saveVariation(varied, file, args) };
+  return { file, verdict: "fail", attempts, rerun: saveVariation(varied, file, folder) };
 }
 
 /** Writes the variation that failed as a scenario, marked with this release's version, and returns its path. */
-function saveVariation({ scenario, folder: from }: LoadedScenario, file: string, args: Args): string {
-  const folder = args.text("out") ?? DEFAULT_FOLDER;
+function saveVariation({ scenario, folder: from }: LoadedScenario, file: string, folder: string): string {
   const path = join(folder, `${basename(file).replace(/\.ya?ml$/, "")}-nearby.failure.yaml`);
   prepareFolder(folder, "masked");
   const text = savedText(scenario, from, folder);
   return writeWhole(path, text, "the variation", "Choose another folder with --out.");
 }
 
+/** A file that cannot run. `errors` are in the form that every command's `--json` has. */
+interface Unusable {
+  readonly file: string;
+  readonly code: number;
+  readonly errors: readonly object[];
+}
+
+function reportUnusable(file: string, error: unknown, args: Args, terminal: Terminal): Unusable {
+  if (!args.flag("json")) terminal.print(unusableLine(file, terminal));
+  const code = reportFailure(error, { argv: ["regressions", file], isJson: false, terminal });
+  const message = error instanceof Error ? error.message : String(error);
+  return { file, code, errors: error instanceof InputError ? error.diagnostics : [{ file, message }] };
+}
+
 export async function runRegressions(args: Args, terminal: Terminal): Promise<number> {
-  const nearby = args.whole("nearby", 0, MAX_NEARBY) ?? DEFAULT_NEARBY;
+  const flags = flagsOf(args);
   const paths = args.texts("paths");
-  const results: Kept[] = [];
   const files = filesOf(paths.length > 0 ? paths : [KEPT_FOLDER]);
+  const results: Kept[] = [];
+  const unusable: Unusable[] = [];
 
   for (const [index, file] of files.entries()) {
     const progress = (text: string): void => {
       const isHidden = text === "" || args.flag("quiet");
       terminal.progress(isHidden ? "" : `  ${file} (${index + 1} of ${files.length}): ${text.trim()}`);
     };
-    const kept = await runKept(file, nearby, args, { ...terminal, progress }).finally(() => progress(""));
-    if (kept === undefined) return exitCodes.interrupted;
-    results.push(kept);
-    if (!args.flag("json")) terminal.print(keptLines(kept, terminal).join("\n"));
+    try {
+      const kept = await runKept(file, flags, { ...terminal, progress }).finally(() => progress(""));
+      if (kept === undefined) return exitCodes.interrupted;
+      results.push(kept);
+      if (!args.flag("json")) terminal.print(keptLines(kept, terminal).join("\n"));
+    } catch (error) {
+      unusable.push(reportUnusable(file, error, args, terminal));
+    }
   }
 
   // Combine the files' verdicts as a hunt combines those of its runs.
-  const { verdict } = new RunTally(results.map((kept) => ({ seed: kept.attempts[0]!.seed, kind: kept.verdict })));
-  terminal.print(
-    args.flag("json") ? JSON.stringify({ version: 1, verdict, kept: results }, null, 2) : `\n${summaryLine(results)}`,
-  );
-  return exitCodeOf(verdict);
+  const tally = new RunTally(results.map((kept) => ({ seed: kept.attempts[0]!.seed, kind: kept.verdict })));
+  const isIncomplete = unusable.length > 0 && tally.verdict !== "fail";
+  const verdict = isIncomplete ? "unknown" : tally.verdict;
+
+  const errors = unusable.flatMap((failed) => failed.errors);
+  const notRun = unusable.map(({ file }) => file);
+  const json = { version: 1, verdict, kept: results, ...(notRun.length > 0 && { notRun, errors }) };
+  terminal.print(args.flag("json") ? JSON.stringify(json, null, 2) : `\n${summaryLine(results, notRun)}`);
+  return isIncomplete ? unusable[0]!.code : exitCodeOf(verdict);
 }

@@ -96,6 +96,19 @@ export function invariantsProblem(list: unknown): string | undefined {
   return undefined;
 }
 
+export function checkRequiredInvariants(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): void {
+  const { requiredInvariants = [] } = file;
+  const checked = [...(protocol.invariants ?? []), ...((file.invariants && attachedTo(protocol)) ?? [])];
+  const missing = requiredInvariants.filter((name) => name && !checked.some((invariant) => invariant.name === name));
+  if (missing.length === 0) return;
+
+  reader.report(
+    reader.spotOf("requiredInvariants"),
+    `this scenario checks ${missing.map((name) => `“${name}”`).join(", ")}, which ${file.invariants?.[0] ?? protocol.name} does not define`,
+    "add the invariant to the module, or correct its name here if you renamed it",
+  );
+}
+
 /** Validates the key `invariants`: a module's path, or the names of invariants that a test has passed as values. */
 export function checkOwnInvariants(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): void {
   const named = (file.invariants ?? []).filter((name) => name !== undefined);

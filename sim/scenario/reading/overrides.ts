@@ -5,6 +5,7 @@ import type { Diagnostic } from "./diagnostics.ts";
 import { InputError } from "./diagnostics.ts";
 import type { ScenarioDocument } from "./document.ts";
 import { parse, Source } from "./document.ts";
+import { isModule } from "./leaves.ts";
 import { expandShortForms } from "./short-forms.ts";
 
 export interface Override {
@@ -21,6 +22,7 @@ export function applyOverrides(document: ScenarioDocument, overrides: readonly O
   for (const { path, value } of overrides) {
     const source = new Source(`--set ${path}=${value}`, `${path}=${value}`, path.length + 1);
     try {
+      if (path === "invariants") keepInvariantNames(document, value);
       put(document, path, valueOf(source, value), source);
       expandShortForms(document, true);
     } catch (error) {
@@ -29,6 +31,16 @@ export function applyOverrides(document: ScenarioDocument, overrides: readonly O
     }
   }
   return mistakes;
+}
+
+/** A module that takes the place of a list of invariants' names must define them all. */
+function keepInvariantNames({ yaml }: ScenarioDocument, replacement: string): void {
+  const listed = yaml.get("invariants");
+  const isOfProtocol = yaml.has("protocol") && !yaml.has("services") && !yaml.has("compose");
+  if (!isOfProtocol || !isSeq(listed) || !isModule(replacement)) return;
+
+  const namesModule = listed.items.some((item) => isModule(String(item)));
+  if (!namesModule && listed.items.length > 0) yaml.set("requiredInvariants", listed);
 }
 
 /** Comparisons need no quotes here: a shell has taken them away. */
