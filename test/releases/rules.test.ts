@@ -13,14 +13,14 @@ import { comparedBuilds, earlierBuilds, versionOf } from "./previous.ts";
 type Rules = Record<string, Record<string, readonly string[]>>;
 
 const PRINT_RULES = `import { protocols } from "splitbrain";
-const arities = ({ rules = {} }) => Object.entries(rules).map(([name, rule]) => [name, rule.length]);
+const arities = ({ rules = {} }) => Object.entries(rules).map(([name, rule]) => [name, rule?.length]);
 console.log(JSON.stringify(Object.entries(protocols).map(([name, protocol]) => [name, arities(protocol)])));`;
 
-/** Without the parameters' names, and without the numbers that keep the report's types apart. */
+/** Without the parameters' names, and what only keeps the report's types apart: `State_2`, or `RaftEntry` for `Entry`. */
 function signaturesIn(report: string, rule: string): string[] {
   const declarations = report.matchAll(new RegExp(String.raw`^(?: *|const |function )${rule}(?:: )?([(<].*);$`, "gm"));
   return Array.from(declarations, ([, signature = ""]) =>
-    signature.replaceAll(") => ", "): ").replaceAll(/\w+: |_\d+\b/g, ""),
+    signature.replaceAll(") => ", "): ").replaceAll(/\w+: |_\d+\b|\bRaft(?=[A-Z])/g, ""),
   );
 }
 

@@ -32,16 +32,16 @@ import { planScenarioHunt, type HuntTarget, type PlannedHunt } from "./scenario-
 export type { HuntTarget, PlannedHunt };
 
 /** Throws an InputError for an invalid scenario, and a UsageError if it is missing or has no room for random faults. */
-export async function planHunt(name: string, target: HuntTarget): Promise<PlannedHunt> {
+export async function planHunt(name: string, target: HuntTarget, find = findScenario): Promise<PlannedHunt> {
   expectShortRuns();
-  if (namesProtocol(name) || target.vary === true) return planSwarm(name, target);
+  if (namesProtocol(name) || target.vary === true) return planSwarm(name, target, find);
   if (target.defaultOptions === true) {
     throw new UsageError(
       "--default-options needs a protocol, or a scenario and --vary",
       "Without --vary, a hunt does not change a scenario's options.",
     );
   }
-  const source = await findScenario(name);
+  const source = await find(name);
   const files = (file: string) => readBeside(source, file);
   return planScenarioHunt({ ...source, files }, await loadSource(source, target), target);
 }

@@ -31,8 +31,8 @@ export interface NamedSweep extends PlannedSweep {
 }
 
 /** Throws an InputError with every mistake in the scenario, or a UsageError. */
-export async function planSweep(name: string, target: SweepTarget): Promise<NamedSweep> {
-  const source = await findScenario(name);
+export async function planSweep(name: string, target: SweepTarget, find = findScenario): Promise<NamedSweep> {
+  const source = await find(name);
   const { overrides } = target;
   let loaded = await loadSource(source, target);
   // A scenario without the key is an experiment with one cell.

@@ -15,6 +15,7 @@ import { runSweep, type SweepCampaign } from "./campaign.node.ts";
 import { planSweep, type NamedSweep, type SweepTarget } from "./plan.node.ts";
 import { isDesignSweep } from "../../campaign/design/design.ts";
 import { designJson } from "../../campaign/design/json.ts";
+import { planResumable } from "../load/resumed-source.node.ts";
 import { resumedSweep } from "./resume.node.ts";
 import { writeWinner } from "./winner.node.ts";
 import type { Caller } from "../caller.ts";
@@ -43,7 +44,8 @@ const ENDINGS = [".csv", ".json", ".html", ".replay.html", ".svg", ".md", ".best
 /** Throws before anything is written if the input is wrong. */
 export async function sweep(name: string, target: SweepTarget, settings: CampaignSettings,
   caller: Caller): Promise<Swept> {
-  const planned = resumedSweep(await planSweep(name, target), settings);
+  const named = await planResumable(name, settings, (find) => planSweep(name, target, find));
+  const planned = resumedSweep(named, settings);
   // The journal and the JSON quote the services' output, which may have secrets.
   const removeFolder = prepareFolder(settings.folder, planned.scenario.deployment ? "serviceSweep" : "runs");
   const base = freeName(join(settings.folder, `${planned.slug}-seed${planned.sweep.firstSeed}.sweep`), ENDINGS);

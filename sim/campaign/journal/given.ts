@@ -26,7 +26,7 @@ export function digestOfInput(text: string, overrides: readonly Override[], file
   const { experiment, ...settings } = dataOf(text);
   const varied = isMap(experiment) ? { ...experiment, repeat: undefined } : {};
   const set = overrides.flatMap(({ path, value }) => (path === "experiment.repeat" ? [] : [path, value]));
-  return digestOf(JSON.stringify([settings, varied, set, files]));
+  return digestOf(JSON.stringify([{ ...settings, writtenBy: undefined }, varied, set, files]));
 }
 
 /** `stated` is the user's scenario with its overrides, and `unchecked` are the guarantees that today's plan skips. */

@@ -144,9 +144,10 @@ export function repeatableRuns({ outcomes }: Pick<Journal, "outcomes">): Outcome
   return [...outcomes.values()].filter(({ digest }) => digest !== "").sort((a, b) => a.index - b.index);
 }
 
-/** Whether two texts have the same settings, whatever their order, layout and comments, and apart from `ignored`. */
+/** Whether two texts have the same settings, whatever their order, layout, comments and release, and apart from `ignored`. */
 export function isSameScenario(text: string, other: string, ignored: object = {}): boolean {
-  const settingsOf = (source: string) => ({ ...parseDocument(source, { merge: true }).toJS(), ...ignored });
+  const settingsOf = (source: string) => ({ ...parseDocument(source, { merge: true }).toJS(), writtenBy: undefined,
+    ...ignored });
   return text === other || equal(settingsOf(text), settingsOf(other));
 }
 

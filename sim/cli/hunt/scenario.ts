@@ -1,4 +1,5 @@
 /** Runs `hunt` and `shrink` on a scenario: reads their flags, prints their reports, and returns their exit codes. */
+import { planResumable } from "../../app/load/resumed-source.node.ts";
 import { whileWorkersLoad } from "../../app/host.node.ts";
 import { hunt } from "../../app/hunt/hunt.ts";
 import { planHunt } from "../../app/hunt/plan.ts";
@@ -46,8 +47,9 @@ export async function huntScenario(
 ): Promise<number> {
   const startMs = performance.now();
   const target = targetOf(args, settings);
+  const plan = () => planResumable(name, settings, (find) => planHunt(name, target, find));
   const result = await whileWorkersLoad(settings, async () =>
-    hunt(await planHunt(name, target), { ...settings, startMs }, callerOf(terminal, settings.quiet)),
+    hunt(await plan(), { ...settings, startMs }, callerOf(terminal, settings.quiet)),
   );
   report(withPage(result, settings), settings, terminal);
   return huntExitCode(result);
