@@ -12,7 +12,7 @@ import { asAdded, recordOf } from "../../protocol/invariants/check-record.ts";
 import { thrownInWords } from "../../runtime/thrown.ts";
 import type { ScenarioFile } from "../file.ts";
 import { didYouMean } from "../reading/diagnostics.ts";
-import { isModule } from "../reading/leaves.ts";
+import { isModule } from "../reading/is-module.ts";
 import type { Reader } from "../reading/reader.ts";
 import { invariantMistake } from "./field-checks.ts";
 import { ofInvariant } from "./unknown-fields.ts";

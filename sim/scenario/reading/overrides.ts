@@ -5,7 +5,7 @@ import type { Diagnostic } from "./diagnostics.ts";
 import { InputError } from "./diagnostics.ts";
 import type { ScenarioDocument } from "./document.ts";
 import { parse, Source } from "./document.ts";
-import { isModule } from "./leaves.ts";
+import { isModule } from "./is-module.ts";
 import { expandShortForms } from "./short-forms.ts";
 
 export interface Override {

@@ -9,7 +9,7 @@ import { ELECTED } from "../../trace/service-names.ts";
 import type { ScenarioFile } from "../file.ts";
 import { misspelt, type Message } from "../reading/diagnostics.ts";
 import type { ScenarioDocument } from "../reading/document.ts";
-import { isModule } from "../reading/leaves.ts";
+import { isModule } from "../reading/is-module.ts";
 import type { Reader } from "../reading/reader.ts";
 import { quote } from "../values/quantities.ts";
 import type { ServiceConfig } from "./config.ts";
