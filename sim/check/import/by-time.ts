@@ -22,17 +22,22 @@ export class Timeline {
   #file = 0;
   #comesAgain = false;
   #position = 0;
-  #ties = 0;
+  #advances = false;
+  #lastCompletion = NaN;
+  /** Whether an invocation follows a completion of the same time. The order of other ties means nothing. */
+  #hasTies = false;
 
   /** Whether an event is not earlier than the one before it of the same process, as far as it is timed. */
-  goesOn({ process, time }: Pick<HistoryEvent, "process" | "time">, isTimed: boolean): boolean {
+  goesOn({ process, time, type }: Pick<HistoryEvent, "process" | "time" | "type">, isTimed: boolean): boolean {
     if (!isTimed) {
       this.#hasGaps = true;
       return true;
     }
     const place = this.#places.get(process);
     this.#position++;
-    if (time === this.#latest) this.#ties++;
+    this.#advances ||= this.#position > 1 && time > this.#latest;
+    if (type === "invoke") this.#hasTies ||= time === this.#lastCompletion;
+    else this.#lastCompletion = time;
     const isBack = time < this.#latest;
     this.#goesBack ||= isBack;
     if (place === undefined) this.#begin(process, time, isBack);
@@ -59,8 +64,7 @@ export class Timeline {
    * A time that never advances is no clock's.
    */
   get #mayBeJoinedWithTies(): boolean {
-    const advances = this.#ties < this.#position - 1;
-    if (this.#goesBack || this.#ties === 0 || !advances) return false;
+    if (this.#goesBack || !this.#hasTies || !this.#advances) return false;
 
     let lastOfEarlier = 0;
     for (const { first, last } of this.#places.values()) {
