@@ -1,5 +1,4 @@
-import { ms, type Swarm } from "../../sim/protocol.ts";
-import { deadlineFor } from "../consensus/index.ts";
+import { type Swarm } from "../../sim/protocol.ts";
 import { leastFastQuorum, majorityOf, type Options } from "./context.ts";
 
 export const swarm: Swarm<Options> = {
@@ -15,11 +14,5 @@ export const swarm: Swarm<Options> = {
       ...(options.slowQuorum > majorityOf(nodes) && { without: ["bitrot"] }),
     };
   },
-  guarantees: (run) => ({
-    converged: deadlineFor(3_000, run.options.recoveryTimeout, ms(600)),
-    ...(run.uses("transactions") && { strictSerializable: true }),
-  }),
-  tolerates: ({ nodes: { length: nodes }, options }) => ({
-    down: Math.max(0, nodes - (options.slowQuorum || majorityOf(nodes))),
-  }),
+  tolerates: () => ({}),
 };

@@ -2,4 +2,5 @@
 export { gossipRumours } from "./rumours/index.ts";
 export { gossipSwim } from "./swim/index.ts";
 export { gossipPlumtree } from "./plumtree/index.ts";
-export { gossipRounds, isSlowGossip } from "./rounds.ts";
+export { gossipDeadline, gossipRounds } from "./rounds.ts";
+export { mayLoseReplica, withAnyUnlessSessions } from "./guarantees.ts";

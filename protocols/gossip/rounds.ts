@@ -1,5 +1,5 @@
 /** How long push gossip takes to reach every node, for the deadlines of protocols that replicate by it. */
-import { ms } from "../../sim/protocol.ts";
+import { ms, type Guarantees } from "../../sim/protocol.ts";
 
 /** With a longer gossip period, the default deadline of one second for `converged: true` allows too few rounds. */
 const SHORT_PERIOD = ms(500);
@@ -24,5 +24,17 @@ export function gossipRounds(nodes: number, fanout: number): number {
   return Math.max(FEWEST_ROUNDS, stepsTo(nodes, fanout + 1) + Math.ceil((stepsTo(nodes, Math.E) + TAIL) / fanout));
 }
 
-/** Whether the gossip period needs a longer deadline. It is undefined if a variant has replaced the option. */
-export const isSlowGossip = (period: readonly number[] | undefined): boolean => (period?.[1] ?? 0) > SHORT_PERIOD;
+/**
+ * The deadline of `converged`, if slow gossip needs a longer one than usual. A small fanout counts as slow if
+ * `leastPeriod` is given. `period` is undefined if a variant has replaced the option.
+ */
+export function gossipDeadline(
+  period: readonly number[] | undefined,
+  fanout: number | undefined,
+  nodes: number,
+  leastPeriod?: number,
+): Guarantees {
+  const periodNs = period?.[1] ?? 0;
+  if (periodNs <= SHORT_PERIOD && leastPeriod === undefined) return {};
+  return { converged: { within: gossipRounds(nodes, fanout ?? nodes) * Math.max(periodNs, leastPeriod ?? 0) } };
+}

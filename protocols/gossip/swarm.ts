@@ -1,9 +1,8 @@
-/** How hunts vary the gossip protocols, and what they can check beyond convergence. */
+/** How hunts vary the gossip protocols. */
 import {
   givesGuarantees,
   ms,
   type SessionGuarantees,
-  type Settings,
   type Swarm,
   type SwarmAction,
   type SwarmPlan,
@@ -31,15 +30,7 @@ function planOfItems({ options }: SwarmSetup<SessionGuarantees>, random: SwarmRa
   return { timescaleMs: 200, without };
 }
 
-function guaranteesOfItems({ options, uses }: SwarmRun<SessionGuarantees>): Settings {
-  const { readYourWrites, monotonicReads, monotonicWrites, writesFollowReads } = options;
-  const levels = Object.entries({ readYourWrites, monotonicReads, monotonicWrites, writesFollowReads });
-  // No acknowledged write is lost only if clocks agree, and no retry gives an old write a new timestamp.
-  const keepsWrites = !uses("skew") && !uses("retries") && !uses("diskLoss");
-  return { ...Object.fromEntries(levels.filter(([, isOn]) => isOn)), ...(keepsWrites && { "writes.lost": "== 0" }) };
-}
-
-const sharedByStores = { actions: { diskLoss }, plan: planOfItems, guarantees: guaranteesOfItems };
+const sharedByStores = { actions: { diskLoss }, plan: planOfItems };
 
 export const rumoursSwarm: Swarm<RumourOptions> = {
   ...sharedByStores,
@@ -77,20 +68,13 @@ export const swimSwarm: Swarm<SwimOptions> = {
       { at: random.pick([EARLY_LEAVE, `${random.whole(0, faultsEndMs)}ms`]), leave: random.pick(nodes) },
     ],
   },
-  plan: ({ options: { period } }) => ({ timescaleMs: (2 * period) / ms(1) }),
-  guarantees(run) {
-    // The last member has no other to be compared with, so its run would have no verdict.
-    const endsAlone = run.nodes.length === 2 && run.uses("leave") && !run.uses("join");
-    if (endsAlone) return { converged: undefined };
-
-    // Members that agree could all have missed the failure. The run lasts long enough only if it checks convergence.
-    return run.options.forgetAfter === 0 && leavesWhileAlive(run) ? { "detection.count": ">= 1" } : {};
-  },
-  exemptions: [
-    {
-      skips: ["converged"],
-      because: "lost messages can have a live member declared dead at any time",
-      when: ({ network }) => Number.parseFloat(String(network["loss"])) > 0,
+  plan: ({ options: { period } }) => ({
+    timescaleMs: (2 * period) / ms(1),
+    expect(run) {
+      // Members that agree could all have missed the failure. The run lasts long enough only if it checks convergence.
+      const endsAlone = run.nodes.length === 2 && !run.uses("join");
+      const mustDetect = run.options.forgetAfter === 0 && leavesWhileAlive(run) && !endsAlone;
+      return mustDetect ? { "detection.count": ">= 1" } : {};
     },
-  ],
+  }),
 };

@@ -1,10 +1,10 @@
 /**
  * How `splitbrain hunt kafka` varies the model. Timeouts are a twentieth or less of Kafka's, so that runs are short.
  * Each run picks one value from each list, so a repeated value is more likely. null leaves the option at its default,
- * and an empty list means that it is not varied. `without` names the faults and commands that are never generated.
+ * and an empty list means that it is not varied.
  */
-import { seconds, type Settings, type Swarm, type SwarmAction, type SwarmRandom } from "../../sim/protocol.ts";
-import { usesTransactions, options as shapes, type Options } from "./options.ts";
+import { type Settings, type Swarm, type SwarmAction, type SwarmRandom } from "../../sim/protocol.ts";
+import { usesTransactions, options as shapes, type Options, mayExpireUnread } from "./options.ts";
 
 const unvaried = Object.fromEntries(Object.keys(shapes).map((name) => [name, []]));
 
@@ -120,13 +120,9 @@ export const swarm: Swarm<Options> = {
       { producer: 2, consumer: 3 },
     ],
   },
-  without: [
-    "repeatedValues",
-    "hedging",
-    ...["reconfigure", "addLearner", "promote", "snapshot"].map((command) => `metadata/${command}`),
-  ],
+  without: ["repeatedValues", "hedging"],
   targets: ["leader(orders-0)", "leader(__consumer_offsets-0)"],
-  actions: { lossyRestarts, createPartitions },
+  actions: { lossyRestarts, createPartitions, "metadata/snapshot": false },
   plan({ options, isLong, hasLongFaults }, random) {
     // Without a flush before each response, only one broker may lose its page cache. A disk error crashes a broker too.
     const without =
@@ -148,15 +144,8 @@ export const swarm: Swarm<Options> = {
       // This only limits the cost of a run, and long faults have their own budget.
       ...(!hasLongFaults && { faultsEndMs: (isLong ? 25 : 7.5) * timescaleMs }),
       settleMs: 4 * timescaleMs,
+      // Delivery is checked even with settings that do not guarantee it, so that a hunt with one shows what is lost.
+      expect: (run) => (mayExpireUnread(run.options) ? {} : { delivered: true }),
     };
   },
-  // Delivery is checked even with settings that do not guarantee it, so that a hunt with one shows what is lost.
-  guarantees: () => ({ delivered: true }),
-  exemptions: [
-    {
-      skips: ["delivered"],
-      because: "retention may delete unread records",
-      when: ({ options }) => options.retention < seconds(60),
-    },
-  ],
 };

@@ -1,6 +1,6 @@
-/** How hunts vary primary-backup, and what each replication mode guarantees. */
-import { ms, type Settings, type Swarm, type SwarmAction, type SwarmRun } from "../../sim/protocol.ts";
-import { hasReplicas, isLossless, type Options } from "./options.ts";
+/** How hunts vary primary-backup. */
+import { ms, type Settings, type Swarm, type SwarmAction } from "../../sim/protocol.ts";
+import { type Options } from "./options.ts";
 
 const PRIMARY = "role(primary)";
 
@@ -26,16 +26,6 @@ const splitBrain: SwarmAction<Options> = ({ faultsEndMs }, random) => {
   const links = random.pick([["role(controller)"], ["role(controller)", "role(backup)"]]);
   return links.map((to) => ({ ...timing, block: { from: PRIMARY, to } }));
 };
-
-/** What sessions that carry their position can rely on. Nothing else holds for reads on backups. */
-function sessionGuarantees({ options, nodes }: SwarmRun<Options>): Settings {
-  if (options.staleReads !== "wait-for-position") return {};
-  // With a second backup, a failover can roll back a row that the first has already returned.
-  const hasOneBackup = nodes.filter((node) => node.startsWith("database-")).length === 2;
-  return hasOneBackup
-    ? { monotonicReads: true, readYourWrites: true, monotonicWrites: true }
-    : { readYourWrites: true };
-}
 
 export const swarm: Swarm<Options> = {
   roles: { controller: [3], database: [2, 3, 3, 3, 4] },
@@ -66,13 +56,6 @@ export const swarm: Swarm<Options> = {
     timescaleMs: deadAfter / ms(1),
     settleMs: 2_000,
   }),
-  guarantees(run) {
-    const { options, uses } = run;
-    if (!isLossless(options)) return { "writes.lost": undefined };
-    if (hasReplicas(options)) return sessionGuarantees(run);
-    // A clock error can make a deposed primary's lease last too long.
-    return options.fencing && !uses("skew") ? { linearizable: true } : {};
-  },
 };
 
 /** Most runs of `primary-backup-kv` read from backups. */

@@ -11,12 +11,13 @@ export function staysLive(cluster: LiveMembers<unknown, Partial<Options>>): bool
   if (cluster.guarantee === "converged" || withAll(cluster)) return true;
 
   // A preset has other options. With data centres, it also matters where the missing members are.
-  const { N, R, W, PR = "0", PW = "0" } = cluster.options;
+  const { N, R, W, PR = "0", PW = "0", proxies = 0 } = cluster.options;
   if (typeof N !== "number" || R === undefined || W === undefined) return false;
   const levels = [R, W, PR, PW, ...cluster.levels];
   if (levels.some(countsPerDataCentre)) return false;
 
   const needed = Math.max(...levels.map((level) => blockFor(level, N)));
   const missing = cluster.members.length - cluster.available.length;
-  return Math.min(N, cluster.members.length) - missing >= needed;
+  // A proxy holds no replica.
+  return Math.min(N, cluster.members.length - proxies) - missing >= needed;
 }

@@ -42,11 +42,10 @@ export const swarm: Swarm<Options> = {
     },
     timescaleMs: electionTimeout / ms(1),
     settleMs: 2_000,
+    // The guarantees' deadlines are for MongoDB's timeouts. Each split vote costs another election timeout.
+    expect({ options }) {
+      const within = `${Math.ceil((10 * options.electionTimeout) / ms(1))}ms`;
+      return { progress: { within }, converged: { within } };
+    },
   }),
-  guarantees: ({ options }) => {
-    // Each split vote costs another election timeout.
-    const within = `${Math.ceil((10 * options.electionTimeout) / ms(1))}ms`;
-    const mayRollBack = options.w !== "majority";
-    return { progress: { within }, converged: { within }, ...(mayRollBack && { "writes.lost": undefined }) };
-  },
 };

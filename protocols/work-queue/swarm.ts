@@ -76,6 +76,11 @@ function mustDrain({ options, workload, uses, faultsEndMs }: SwarmRun<Options>):
   return retriesEnd && workers > 0 && !uses("skew") && !uses("upgrade");
 }
 
+function drainedQueue(run: SwarmRun<Options>): Settings {
+  if (!mustDrain(run)) return {};
+  return { "queue.depth.last": "== 0", ...(run.options.limit >= MANY_ATTEMPTS && { "jobs.dead.count": "== 0" }) };
+}
+
 export const swarm: Swarm<Options> = {
   nodes: [1, 2, 2, 2],
   workload: { clients: [2, 2, 3] },
@@ -99,21 +104,11 @@ export const swarm: Swarm<Options> = {
   },
   actions: { redrive, redriveOverBadLink, stallWorkers },
   plan({ options: { lease, workers } }, random) {
-    const timing = { timescaleMs: 300, settleMs: 300 + lease / ms(1) };
+    const timing = { timescaleMs: 300, settleMs: 300 + lease / ms(1), expect: drainedQueue };
     // Jobs that outlast their leases. Without polling workers, the final reads would not have time to drain them.
     const slowJobs = random.chance(0.5) && workers > 0 && { options: { work: "20ms..400ms" } };
     const load = random.chance(0.3) && lightLoad(random);
     if (random.chance(DELIVERY_SHARE)) return { ...timing, options: CHECKS_DELIVERY };
     return { ...timing, ...slowJobs, ...load };
-  },
-  // The expectations that hold for this run. `once` with `fencing` is what prevents duplicates.
-  guarantees(run) {
-    const { once, fencing, limit, wait } = run.options;
-    return {
-      ...(wait <= ms(500) && { progress: { within: "3s" } }),
-      ...(once && fencing && { "jobs.duplicated.count": "== 0" }),
-      ...(mustDrain(run) && { "queue.depth.last": "== 0" }),
-      ...(mustDrain(run) && limit >= MANY_ATTEMPTS && { "jobs.dead.count": "== 0" }),
-    };
   },
 };

@@ -108,14 +108,7 @@ export const swarm: Swarm<Options> = {
     workload: { rate: RATE },
     timescaleMs: 200,
     settleMs: 30_000,
+    // A slow clock postpones every deadline.
+    expect: (run) => (mayChangeCode(run) || run.uses("skew") ? {} : { "workflows.open.last": "== 0" }),
   }),
-  guarantees: () => ({ "workflows.open.last": "== 0" }),
-  exemptions: [
-    { skips: ["workflows.open.last"], because: "changed code may be unable to replay a history", when: mayChangeCode },
-    {
-      skips: ["workflows.open.last"],
-      because: "a slow clock postpones every deadline",
-      when: (run) => run.uses("skew"),
-    },
-  ],
 };

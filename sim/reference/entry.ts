@@ -44,6 +44,8 @@ export interface ProtocolEntry extends Listed {
   readonly accepted?: readonly string[];
   /** With default options, as `expect` would state them. */
   readonly guarantees: { readonly [expectation: string]: unknown };
+  /** Each guarantee with its conditions, and then the assumptions. */
+  readonly contract: readonly Listed[];
   readonly invariants: readonly Listed[];
   readonly state?: StateType | undefined;
   readonly commands: readonly Setting[];

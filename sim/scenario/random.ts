@@ -21,6 +21,8 @@ import { windowOf, withinAssumedOutage } from "./random/window.ts";
 import type { Reader } from "./reading/reader.ts";
 import { forServices, isUsualForServices } from "./services/random.ts";
 import type { RandomSchedule } from "./scenario.ts";
+import { boundsClockError } from "./contract/assumptions.ts";
+import { featuresNeededBy } from "./contract/features.ts";
 
 /** A file whose random schedules have been drawn. */
 export interface DrawnFile {
@@ -39,14 +41,15 @@ export function drawRandom(file: ScenarioFile, protocol: AnyProtocol, reader: Re
   const seen = new Map<string, number>();
   const members = new Members(everywhere.nodes, file.nodes);
   const schedules = items.map(([position, item]): [number, DrawnFault[]] => {
-    const { kinds: asked, nodes, atMost, ...params } = paramsOf(item) as Required<RandomParams>;
+    const { kinds: asked, nodes, atMost, without = [], ...params } = paramsOf(item) as Required<RandomParams>;
     const who = reader.at(`faults.${position}.random.nodes`)?.node;
     // Whom it may strike is drawn apart, so that where nobody says a schedule is what it is without that.
     const reach = reachOf({ nodes, atMost }, file, everywhere, reader.zones, new Dice(streams.get(`faults/random/reach/${position}`)));
     const scene = sceneWithin(everywhere, reach, { nodes });
-    const isAssumed = (kind: string): boolean => kind !== "skew" || protocol.swarm?.assumes?.clockError === undefined;
+    const isAssumed = (kind: string): boolean => kind !== "skew" || !boundsClockError(protocol);
     const isDefault = (kind: string): boolean => isUsual(kind, scene) && isAssumed(kind);
-    const kinds = drawableFor(scene).filter((kind) => asked?.includes(kind) ?? isDefault(kind));
+    const isWanted = (kind: string): boolean => asked?.includes(kind) ?? isDefault(kind);
+    const kinds = drawableFor(scene).filter((kind) => isWanted(kind) && !without.includes(kind));
     // Named for what it says, however it is written; equal items are told apart by their number, as faults are.
     const { at, for: lasts, between } = item.common;
     const text = JSON.stringify([asked === undefined ? "usual" : kinds, params.intensity, params.phases, params.heal, at, lasts, between, ...(reach === undefined ? [] : [who, atMost])]);
@@ -61,7 +64,9 @@ export function drawRandom(file: ScenarioFile, protocol: AnyProtocol, reader: Re
     const settings = { ...params, kinds, isUsual: asked === undefined, name, fromNs, untilNs };
     const frail = new Streams(file.seed as number).get("faults/random/frail");
     const drawn = drawSchedule(settings, scene, { all: stream, moments: streams.get(`${root}/moments`), gambits: streams.get(`${root}/gambits`), frail });
-    return [position, forServices(members.settle(drawn), settings, scene, new Dice(streams.get(`${root}/services`)))];
+    // A pattern has faults of its own, and a feature such as `powerLoss` is only one form of a kind.
+    const allowed = drawn.filter((fault) => !featuresNeededBy(fault, []).some((name) => without.includes(name)));
+    return [position, forServices(members.settle(allowed), settings, scene, new Dice(streams.get(`${root}/services`)))];
   });
   const list = reader.spotOf("faults").node as YAMLSeq<Node>;
   const byPosition = new Map(schedules);

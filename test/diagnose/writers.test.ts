@@ -190,7 +190,7 @@ test("a predicate's violation is stated first, and has the times of its state wi
 });
 
 test.each([
-  [{ lose: "disk" }, "fail", ["this run has a `lose: disk` fault, which custom does not claim to survive"]],
+  [{ lose: "disk" }, "fail", ["this run has `lose: disk`, which custom does not claim to survive"]],
   [{}, "pass", []],
 ])("Raft with a crash that has %o", (loss, verdict, notes) => {
   const faults = [{ at: "1s", for: "100ms", crash: "n2", ...loss }];

@@ -18,27 +18,34 @@ const LIMIT = 'expect: { availability: "> 50%" }\n';
 const OWN = ["availability", "invariants"];
 
 test.each([
-  [LIMIT, ["availability", "converged", "invariants", "progress", "writes.lost"]],
-  ["expect: { progress: off, writes.lost: off }", ["converged", "invariants"]],
-  ['expect: { writes.lost: "<= 2", converged: off }', ["invariants", "progress", "writes.lost"]],
+  [LIMIT, ["availability", "converged", "invariants", "linearizable", "progress", "writes.lost"]],
+  ["expect: { progress: off, writes.lost: off }", ["converged", "invariants", "linearizable"]],
+  ['expect: { writes.lost: "<= 2", converged: off }', ["invariants", "linearizable", "progress", "writes.lost"]],
   [`${LIMIT}guarantees: off`, OWN],
   ["guarantees: off", ["invariants"]],
   ['expect: { writes.lost: "> 0" }', ["invariants", "writes.lost"]],
-  ["expect: { linearizable: false }", ["converged", "invariants", "linearizable", "progress", "writes.lost"]],
-  ['expect: { availability: "< 25%" }', ["availability", "converged", "invariants", "progress", "writes.lost"]],
-  ['expect: { availability: "== 0%" }', ["availability", "converged", "invariants", "writes.lost"]],
-  ["expect: { progress: false }", ["invariants", "progress", "writes.lost"]],
+  ["expect: { linearizable: false }", ["invariants", "linearizable"]],
+  [
+    "options: { fencing: false }\nexpect: { linearizable: false }",
+    ["converged", "invariants", "linearizable", "progress", "writes.lost"],
+  ],
+  [
+    'expect: { availability: "< 25%" }',
+    ["availability", "converged", "invariants", "linearizable", "progress", "writes.lost"],
+  ],
+  ['expect: { availability: "== 0%" }', ["availability", "converged", "invariants", "linearizable", "writes.lost"]],
+  ["expect: { progress: false }", ["invariants", "linearizable", "progress", "writes.lost"]],
   ["options: { replication: asynchronous }", ["converged", "invariants", "progress"]],
   ["options: { replication: semi-synchronous }", ["converged", "invariants", "progress"]],
   [`${LIMIT}writtenBy: 0.17.0`, OWN],
-  [`${LIMIT}writtenBy: 0.18.0`, ["availability", "converged", "invariants", "progress", "writes.lost"]],
+  [`${LIMIT}writtenBy: 0.18.0`, ["availability", "converged", "invariants", "linearizable", "progress", "writes.lost"]],
 ])("the checks of %j", (keys, names) => {
   expect(namesIn(parse(STORE + keys))).toEqual(names);
 });
 
 test.each([
-  [LIMIT, ["availability", "converged", "invariants", "progress", "writes.lost"]],
-  ["expect: { progress: off, writes.lost: off }", ["converged", "invariants"]],
+  [LIMIT, ["availability", "converged", "invariants", "linearizable", "progress", "writes.lost"]],
+  ["expect: { progress: off, writes.lost: off }", ["converged", "invariants", "linearizable"]],
   [`${LIMIT}guarantees: off`, OWN],
 ])("a hunt of %j lists the same checks, and adds no others to them", (keys, names) => {
   const text = `${STORE}duration: 20s\n${keys}`;

@@ -40,7 +40,11 @@ guarantees: off
     workload: { from: "0s" },
     faults: [{ others: "isolated" }, { skew: { reset: false } }],
   });
-  expect(readData(text)["expect"]).toEqual({ progress: true });
-  expect(readData(inNewestForm(older, parse))["expect"]).toEqual({ progress: true, linearizable: "off" });
+  expect(readData(text)["expect"]).toEqual({ progress: true, converged: "off" });
+  expect(readData(inNewestForm(older, parse))["expect"]).toEqual({
+    progress: true,
+    linearizable: "off",
+    converged: "off",
+  });
   expect(run(text).events).toBe(run(older).events);
 });

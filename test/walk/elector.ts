@@ -43,5 +43,9 @@ export const electorOf = (form: "correct" | "ties" | "removes" | "slow") =>
       },
       Refused() {},
     },
+    live: {
+      members: ({ nodes, state }) =>
+        nodes.flatMap((node) => state(node)?.removed ?? []).map((node) => ({ type: "left", node })),
+    },
     swarm: { nodes: [2] },
   });

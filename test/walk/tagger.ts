@@ -1,10 +1,9 @@
 /**
- * n1 leads, and sends n2 the number of commands. `stale` always sends 0. After a command, `evicts` stops contacting n2,
- * and `demotes` has lost its quorum: it sends heartbeats, but neither replicates nor accepts writes.
+ * n1 leads, and sends n2 the number of commands. `stale` always sends 0. After a command, `evicts` removes n2.
  */
 import { ms } from "../../sim/protocol.ts";
 
-export const taggerOf = (form: "correct" | "stale" | "evicts" | "demotes"): any => ({
+export const taggerOf = (form: "correct" | "stale" | "evicts"): any => ({
   name: "tagger",
   promises: { converged: { within: "1s" } },
   boot: ({ self }: any) => ({ role: self === "n1" ? "leader" : "follower", tags: 0 }),
@@ -12,9 +11,9 @@ export const taggerOf = (form: "correct" | "stale" | "evicts" | "demotes"): any 
   replicated: ({ tags }: any) => tags,
   onStart: ({ role }: any, ctx: any) => void (role === "leader" && ctx.setTimer("beat", ms(50))),
   onRequest: {
-    write({ role, tags }: any, request: any, ctx: any) {
+    write({ role }: any, request: any, ctx: any) {
       if (role !== "leader") ctx.reply(request, { type: "redirect", to: "n1" });
-      else if (form !== "demotes" || tags === 0) ctx.reply(request, { type: "ok" });
+      else ctx.reply(request, { type: "ok" });
     },
   },
   commands: { tag: { type: "node" } },
@@ -38,6 +37,9 @@ export const taggerOf = (form: "correct" | "stale" | "evicts" | "demotes"): any 
       ctx.send(from, { type: "Ack" });
     },
     Ack() {},
+  },
+  live: {
+    members: ({ state }: any) => (form === "evicts" && state("n1")?.tags > 0 ? [{ type: "left", node: "n2" }] : []),
   },
   swarm: { nodes: [2] },
 });

@@ -198,7 +198,6 @@ test.each([
   ["stale", "converged"],
   ["correct", undefined],
   ["evicts", undefined],
-  ["demotes", undefined],
 ] as const)("walks of a leader whose form is %s find %s", (form, name) => {
   const found = [1, 2, 3].flatMap((slice) => takeWalks(slice, 1_500, meansOf(taggerOf(form))).found ?? []);
   expect(found[0]?.failure.name).toBe(name);
@@ -287,9 +286,9 @@ expect: { invariants: true }`;
 
 test("walks stay within what a protocol declares about its clients and power losses", () => {
   const withSwarm = (swarm: object): any => ({ ...protocols["abd"], swarm: { nodes: [3], ...swarm } });
-  const crashing = (swarm: object) => clusterOf(withSwarm(swarm), 1)!.setup.limits.crashingNodes;
+  const crashing = (fields: object) => clusterOf({ ...withSwarm({}), ...fields }, 1)!.setup.limits.crashingNodes;
   expect(crashing({})).toBe(Infinity);
-  expect(crashing({ guarantees: ({ uses }: any) => (uses("powerLoss") ? { linearizable: undefined } : {}) })).toBe(1);
+  expect(crashing({ promisesWith: (_: unknown, { uses }: any) => ({ linearizable: !uses("powerLoss") }) })).toBe(1);
   expect(clusterOf(withSwarm({ workload: { network: [{ fifo: true }] } }), 1)).toBeUndefined();
 });
 

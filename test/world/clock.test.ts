@@ -33,7 +33,7 @@ describe("a clock", () => {
 
   test("that jumps stays where it is: 2 s ahead, an hour later as well", () => {
     const clock = new Clock(0, 0);
-    clock.jump(seconds(2));
+    clock.jump(seconds(2), 0);
     expect(clock.at(seconds(3600))).toBe(seconds(3602));
   });
 
@@ -58,7 +58,7 @@ describe("a clock", () => {
           if (stop !== stands) stop ? clock.stop(Number(now)) : clock.start(Number(now));
           stands = stop;
           clock.addDrift(Number(now), more);
-          clock.jump(jump);
+          clock.jump(jump, 0);
           [since, steady, rate, ahead] = [now, shown, rate + BigInt(more), ahead + BigInt(jump)];
           expect(BigInt(clock.at(Number(now)))).toBe(steady + ahead);
         }
@@ -93,7 +93,7 @@ describe("a clock", () => {
     clock.stop(seconds(2));
     clock.start(seconds(3));
     expect([clock.isStopped, clock.at(seconds(4))]).toEqual([true, seconds(1)]);
-    clock.jump(-seconds(2));
+    clock.jump(-seconds(2), 0);
     clock.start(seconds(5));
     expect([clock.isStopped, clock.at(seconds(6))]).toEqual([false, 0]);
   });
@@ -114,7 +114,7 @@ describe("a clock", () => {
     const clock = new Clock(ms(1), 10 * PPM);
     clock.addDrift(seconds(1), 20 * PPM);
     const copy = clock.copy();
-    clock.jump(seconds(1));
+    clock.jump(seconds(1), 0);
     clock.addDrift(seconds(2), 40 * PPM);
     expect(copy.at(seconds(11))).toBe(seconds(11) + ms(1) + us(10) + us(300));
   });

@@ -3,7 +3,6 @@
  * modules. The command line's host (`hunt.ts`) has a journal and worker processes, and that of `assertProperty`
  * (`app/property/search.ts`) runs each seed in the test's thread. No host decides a verdict.
  */
-import { protocols } from "../../../protocols/index.ts";
 import { expectationName } from "../../campaign/audit/audit.ts";
 import { sizeRemarks } from "../../campaign/checks/report.ts";
 import type { HuntReport } from "../../campaign/hunt/tally.ts";
@@ -16,7 +15,7 @@ import { settingsRemarks } from "../../observe/setup/settings.ts";
 import { ignoredActions } from "../../services/hunt/actions.ts";
 import { unreachedTimers, untriedFaults } from "../../services/hunt/untried.ts";
 import type { HuntCampaign } from "./campaign.node.ts";
-import { choosesChecks, entriesOfRuns, ledgerFields, type Entry, type RecordedHunt } from "./ledger.ts";
+import { choosesChecks, entriesOfRuns, ledgerFields, type Entry, type RecordedHunt, nothingToCheck } from "./ledger.ts";
 import { huntRemarkFields } from "./remarks.ts";
 import type { PlannedHunt } from "./scenario-plan.ts";
 
@@ -70,14 +69,15 @@ export function conclude(input: HuntInput, searched: FinishedSearch): Conclusion
   const entries = entriesOfPlan(input, report, noticed);
 
   const checks = choosesChecks(hunt) ? Object.keys(report.checked ?? {}) : scenario.expect.map(expectationName);
-  const hasChecks = scenario.protocol.invariants?.length || checks.some((name) => name !== "invariants");
+  const { invariants, work, unfinished } = scenario.protocol;
+  const checksWork = (work ?? unfinished) !== undefined;
+  const hasChecks = invariants?.length || checksWork || checks.some((name) => name !== "invariants");
   const hasPassed = concludeRecorded(hunt, searched).verdict === "pass";
   const isUnchecked = hasPassed && !hasChecks && scenario.deployment === undefined;
+  if (isUnchecked) entries.push(nothingToCheck(report.runs));
 
   const remarks = [
-    ...(isUnchecked ? [remark("hunt.onlyExceptions", "")] : []),
     ...noticed,
-    ...(leavesToleranceUntested(input, entries) ? [remark("property.tolerates", "")] : []),
     ...oversizeRemarks(input, searched),
     ...sizeRemarks(plan),
     ...(loaded ? [...namesakeRemarks(loaded.scenario), ...settingsRemarks(loaded.scenario)] : []),
@@ -110,15 +110,6 @@ function entriesOfPlan(input: HuntInput, report: HuntReport, probed: readonly Re
       return skipped("searches", name, reason, { dimension: "searches", detail, items: [detail] });
     }),
   ];
-}
-
-/** A basic search leaves no node down for good, so it does not test a `swarm.tolerates` that the user wrote. */
-function leavesToleranceUntested({ scenario, isBasic }: HuntInput, entries: readonly Entry[]): boolean {
-  const tolerates = scenario.protocol.swarm?.tolerates;
-  if (!isBasic || tolerates === undefined) return false;
-
-  const isBundled = Object.values(protocols).some(({ swarm }) => swarm?.tolerates === tolerates);
-  return !isBundled && entries.some(({ dimension }) => dimension === "liveness");
 }
 
 /** Runs with fewer operations take well under a second, so their size is not why none finished. */

@@ -7,13 +7,14 @@ import { isAborted } from "../../campaign/hunt/as-written.ts";
 import type { HuntReport } from "../../campaign/hunt/tally.ts";
 import type { CampaignPlan, OutcomeKind } from "../../campaign/jobs/job.ts";
 import type { Untested } from "../../campaign/swarm/untested.ts";
-import { effectOf, type CountedGap } from "../../campaign/tally/gaps.ts";
+import { effectOf, type CountedGap, isLesser, neverChecked } from "../../campaign/tally/gaps.ts";
 import type { LedgerEntry } from "../../campaign/tally/ledger.ts";
 import { verdictOfRuns } from "../../campaign/tally/tally.ts";
-import { checkLabel, whyText } from "../../explain/remarks/checks.ts";
+import { checkLabel, whyText, gapReasons, type GapReason } from "../../explain/remarks/checks.ts";
 import { stateHint } from "../../scenario/outcome/invariant-gaps.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import { countOf } from "../../text/units.ts";
+import { isLiveness } from "../../campaign/checks/generated.ts";
 
 /** An entry with the facts that the result's fields need. */
 export interface Entry extends LedgerEntry {
@@ -62,6 +63,7 @@ export function entriesOfRuns(hunt: RecordedHunt, report: HuntReport, isIncomple
   }
   if (isIncomplete) entries.push(unknown("shards", runs, "some runs are missing", "Run the missing shards."));
   entries.push(...undecidedEntries(hunt, report), ...missingEvidence(hunt, report), ...undecidedLimits(hunt, report));
+  entries.push(...undecidedGuarantees(hunt, report));
 
   for (const [name, count] of Object.entries(checked)) {
     entries.push({ dimension: "checks", name, status: "checked", reason: "", runs: count });
@@ -150,6 +152,31 @@ function missingEvidence({ protocol, isFaultFree }: RecordedHunt, report: HuntRe
     entries.push(unknown("faults", runs, "no fault affected any node", remedy));
   }
   return entries;
+}
+
+export function nothingToCheck(runs: number): Entry {
+  const remedy = "Declare `promises` or `invariants` in the protocol, or check more in a scenario's `expect`.";
+  return unknown("checks", runs, "no invariant or guarantee was checked, so wrong replies would pass too", remedy);
+}
+
+/** With these reasons, the user's options, workload or `expect` turned the guarantee off. */
+const TURNED_OFF: readonly GapReason[] = ["options", "expect", "workload", "question", "version"];
+
+/** The safety guarantees that no run decided. Liveness needs an end of the run that a short hunt may lack. */
+function undecidedGuarantees({ plan }: RecordedHunt, report: HuntReport): Entry[] {
+  const isTurnedOff = (gap: CountedGap): boolean =>
+    isLesser(gap) || TURNED_OFF.includes(gap.reason) || (gap.reason === "withdrawn" && plan.swarm === undefined);
+  const undecided = neverChecked(report).filter(
+    (gap) => !gap.isInvariant && !isLiveness(gap.name) && !isTurnedOff(gap),
+  );
+
+  return undecided.map((gap) => {
+    const reason = `no run decided \`${gap.name}\`, because ${whyText(gap)}`;
+    return {
+      ...unknown("guarantees", report.runs, reason, `To check it, ${gapReasons[gap.reason].remedy}.`),
+      name: gap.name,
+    };
+  });
 }
 
 /** Runs under random faults skip most limits on metrics, so only the run of the scenario as written can decide them. */

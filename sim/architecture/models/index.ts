@@ -3,7 +3,7 @@ import { cache, ownerOfKey, type CacheShown } from "../../../protocols/cache/ind
 import { lwwRegister, type LwwRegisterShown } from "../../../protocols/lww-register/index.ts";
 import { quorumStore, type QuorumStoreShown } from "../../../protocols/quorum-store/index.ts";
 import type { AnyProtocol } from "../../protocol.ts";
-import { longestTime } from "../../scenario/protocol/promises.ts";
+import { longestTime } from "../../scenario/contract/guarantees.ts";
 import type { ModelPorts } from "../types.ts";
 import { databaseModel } from "./database.ts";
 import { kafkaModel } from "./kafka.ts";

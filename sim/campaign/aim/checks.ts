@@ -38,7 +38,7 @@ export function guaranteedUnder(cluster: AimedCluster, faults: readonly Fields[]
 export function checksOf(cluster: AimedCluster): AimedChecks {
   const { expect, gaps } = guaranteedUnder(cluster, []);
   const names = Object.keys(expect).filter((name) => expect[name] !== "off");
-  const levels = names.filter((name) => isLevel(name) && !needsTime(name) && expect[name] === true);
+  const levels = names.filter((name) => isLevel(name) && !needsTime(name) && expect[name] !== false);
   const madeByWalks = ["invariants", "progress", "converged", ...levels];
   const { invariants = [] } = cluster.template.protocol;
 

@@ -15,6 +15,7 @@ import { stageOf } from "../swarm/faults/stage.ts";
 import { generateBase, type Generation } from "../swarm/generate.ts";
 import { faultsEndMs } from "../swarm/swarm-run.ts";
 import { scriptItemOf, withActions, WORKLOAD_TIMES, type WalkOperation } from "./actions.ts";
+import { unlessExcluded } from "../../scenario/contract/assumptions.ts";
 
 export interface AimedClient {
   /** From 0. */
@@ -163,7 +164,13 @@ function ownFaultsOf(context: RunContext, dice: Dice, takesActions: boolean): Fi
 
   const untilMs = Math.min(Math.ceil(timescaleMs * dice.pick([4, 8, 14])), plan.faultsEndMs ?? Infinity);
   const setup = { options, nodes, faultsEndMs: untilMs };
-  return [plan.action, chosen].flatMap((action) => callDeclared("actions", () => action?.(setup, dice)) ?? []);
+  const actions = [plan.action, chosen].flatMap((action) => action || []);
+  return actions.flatMap((action) =>
+    unlessExcluded(
+      context,
+      callDeclared("actions", () => action(setup, dice)),
+    ),
+  );
 }
 
 const clientsOf = ({ clients, members, operations }: WorkloadConfig): AimedClient[] =>

@@ -4,8 +4,7 @@
  */
 import { ms } from "../../kernel/time.ts";
 import { checkHistory } from "../../observe/checks/rules/history-checks.ts";
-import { featuresOf } from "../swarm/features.ts";
-import { toleranceOf } from "../swarm/liveness/tolerance.ts";
+import { featuresOf } from "../../scenario/contract/features.ts";
 import { faultItemsOf } from "./actions.ts";
 import { guaranteedUnder, type AimedChecks } from "./checks.ts";
 import { faultConfigOf } from "./fault-config.ts";
@@ -18,6 +17,9 @@ import { pickNode } from "./targets.ts";
 import { knownDurationNs } from "./waits.ts";
 import type { AimedWalk } from "./walk.ts";
 import type { Walker } from "./walker.ts";
+import { maySpareNodes, toleranceOf } from "../../scenario/contract/sufficiency.ts";
+import { membershipOf } from "../../observe/cluster/liveness/members.ts";
+import { Sufficiency } from "../../observe/cluster/liveness/sufficiency.ts";
 
 export interface Suspicion {
   /** The name of an invariant or of a guarantee. */
@@ -55,15 +57,17 @@ function loseNodes(walker: Walker): void {
   const started = walk.actions.flatMap((action) => (action.type === "begin" ? [action.fault] : []));
   // A command may have removed a node already.
   const hasCommands = base.faults !== undefined || started.some(({ config }) => config.isCommand);
-  if (context.swarm.tolerates === undefined || hasCommands || !context.allows("crash") || walk.hasViolation) return;
+  if (!maySpareNodes(context.protocol) || hasCommands || !context.allows("crash") || walk.hasViolation) return;
 
-  const { down, without } = toleranceOf(context.protocol, context);
+  const { without } = toleranceOf(context.protocol, context);
   const used = featuresOf({ ...base, faults: started.map(({ item }) => item) });
-  if (down === 0 || without.some((feature) => used.has(feature))) return;
+  const sufficiency = new Sufficiency(walk.world, "progress", membershipOf(walk.world, false));
+  if (sufficiency.spareAmong(nodes).length === 0 || without.some((feature) => used.has(feature))) return;
 
   const crashed = walk.world.nodes.filter(({ isUp }) => !isUp).map(({ id }) => id);
   const candidates = new Set([...crashed, pickNode(walker)!, ...dice.shuffle(nodes)]);
-  for (const node of [...candidates].slice(0, dice.whole(1, down))) {
+  const spare = sufficiency.spareAmong([...candidates]);
+  for (const node of spare.slice(0, dice.whole(1, Math.max(1, spare.length)))) {
     const item = { crash: node };
     walk.begin({ item, config: faultConfigOf(item), endpointsOut: [], lifetime: "permanent" });
   }
@@ -86,11 +90,9 @@ function recover(walker: Walker, checks: AimedChecks): Suspicion | undefined {
   const catchUpNs = catchUpNsOf(walk);
   const isLive = catchUpNs !== undefined;
 
-  const { exemptions, guarantees } = cluster.context.swarm;
-  const mayBeWithdrawn = isLive && checks.progressNs > 0 && (exemptions ?? guarantees) !== undefined;
-  const isWithdrawn =
-    mayBeWithdrawn && !("progress" in guaranteedUnder(cluster, faultItemsOf(walk.actions, walk.nowNs)).expect);
-  const checksProgress = isLive && checks.progressNs > 0 && !isWithdrawn;
+  const isStillGuaranteed = (): boolean =>
+    "progress" in guaranteedUnder(cluster, faultItemsOf(walk.actions, walk.nowNs)).expect;
+  const checksProgress = isLive && checks.progressNs > 0 && isStillGuaranteed();
   // With nodes down, some protocols repair a replica only when clients work.
   const checksRest = isLive && walk.active.size === 0 && (checks.convergedNs > 0 || checks.endInvariants.length > 0);
   if ((checksProgress || checksRest) && !walker.run(walk.nowNs + catchUpNs, MAX_END_STEPS)) return undefined;

@@ -7,7 +7,6 @@ import { us } from "../../kernel/time.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
 import type { FaultConfig } from "../../world/config.ts";
 import { faults } from "../../world/faults/index.ts";
-import { featuresNeededBy } from "../swarm/allowance.ts";
 import type { Fields } from "../swarm/data.ts";
 import { endpointsOut } from "../time/outages.ts";
 import type { FaultStart } from "./actions.ts";
@@ -17,6 +16,7 @@ import { DAY_NS, type Learned } from "./learned.ts";
 import type { WalkLimits } from "./limits.ts";
 import type { HandlerCall } from "./signatures.ts";
 import type { AimedWalk } from "./walk.ts";
+import { featuresNeededBy } from "../../scenario/contract/features.ts";
 
 /** Each walk has its own habits, as in swarm testing. */
 export interface Habits {

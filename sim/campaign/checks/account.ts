@@ -17,21 +17,18 @@ import { observeReplicas } from "../../observe/replicas/replicas.ts";
 import type { Run, RunOutcome } from "../../run/run.ts";
 import { isLevel } from "../../scenario/format/index.ts";
 import type { RunResult } from "../../result/result.ts";
-import { promisesUnder } from "../../scenario/protocol/promises.ts";
+import { promisesIn, usualPromises, isOwnProtocol } from "../../scenario/contract/guarantees.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { expectationName } from "../audit/audit.ts";
 import type { Outcome } from "../jobs/job.ts";
 import { isCutOff } from "../jobs/verdict.ts";
-import { readData } from "../shrink/data.ts";
 import { huntingOf } from "../subject.ts";
 import type { Fields } from "../swarm/data.ts";
 import type { PlannedScenario } from "../swarm/plan.ts";
 import { withinMs } from "../swarm/timeline.ts";
 import { effectOf } from "../tally/gaps.ts";
-import type { CheckPlan } from "./changes.ts";
-import { guaranteed, slowOptionGaps } from "./generated.ts";
+import { slowOptionGaps } from "./generated.ts";
 import { gapsOfInvariants } from "./invariant-gaps.ts";
-import { hasOwnSwarmGuarantees, isOwnProtocol } from "./ownership.ts";
 import { misplacedGaps, namesIn, otherOptionGaps, partGaps, promisedNames, type IsEvaluated } from "./unapplied.ts";
 import { skipReason } from "./written.ts";
 
@@ -47,11 +44,10 @@ export function gapsOfRun(run: Run, outcome: RunOutcome, dropped: readonly Check
 
   const { result } = outcome;
   const isEvaluated = evaluatedIn(outcome);
-  const swarm = swarmGuarantees(scenario);
   const options = optionsOf(scenario);
-  const promised = { ...swarm.expect, ...promisesUnder(protocol, options) };
+  const promised = promisesIn(scenario);
   // `promisesWith` may withdraw one of the plain `promises` even under the default options.
-  const promisedByDefault = [...promisedNames(protocol, {}), ...namesIn(protocol.promises ?? {})];
+  const promisedByDefault = [...promisedNames(protocol, {}, scenario.world.nodes), ...namesIn(usualPromises(protocol))];
   const plannedGaps = [...(generated?.gaps ?? []), ...dropped];
 
   // Every reason why a check could be missing, from the most specific. The first for each check counts.
@@ -62,8 +58,8 @@ export function gapsOfRun(run: Run, outcome: RunOutcome, dropped: readonly Check
     ...skippedGaps(run, result).filter(({ name, reason }) => name in promised || reason === "oneReplica"),
     // It is guaranteed, and the scenario's `expect` does not list it.
     ...namesIn(promised).map((name): CheckGap => ({ name, reason: "expect" })),
-    // The module's `swarm.guarantees` dropped it.
-    ...swarm.gaps.filter(isDropped),
+    // It is guaranteed with these options, and not with the scenario's features.
+    ...promisedNames(protocol, options, scenario.world.nodes).map((name): CheckGap => ({ name, reason: "withdrawn" })),
     // It is guaranteed with the default options, and not with these.
     ...promisedByDefault.map((name): CheckGap => ({ name, reason: "options" })),
     // The module declares it under a wrong name, such as `guarantees` for `promises`.
@@ -150,26 +146,11 @@ function evaluatedIn({ result, levels }: RunOutcome): IsEvaluated {
   };
 }
 
-const NO_CHECKS: CheckPlan = { expect: {}, gaps: [] };
-
-/** The checks that a user's module declares in `swarm.guarantees`, which a scenario that is not generated may lack. */
-function swarmGuarantees({ protocol, source, generated }: PlannedScenario): CheckPlan {
-  if (generated !== undefined || !hasOwnSwarmGuarantees(protocol)) return NO_CHECKS;
-
-  try {
-    return guaranteed(protocol, readData(source));
-  } catch {
-    // It may rely on settings that only generated scenarios have.
-    const detail = "it throws for this scenario";
-    return { expect: {}, gaps: [{ name: "swarm.guarantees", reason: "unsuitable", detail }] };
-  }
-}
-
 /** The checks that the run skipped because its scenario cannot test them. */
 function skippedGaps({ scenario }: Run, { notAsked = [] }: RunResult): CheckGap[] {
   return notAsked.map(({ name, reason: detail, kind }) => {
     const reason = kind ?? skipReason(name, scenario);
-    return reason === "unsuitable" ? { name, reason, detail } : { name, reason };
+    return reason === "unsuitable" || reason === "exempt" ? { name, reason, detail } : { name, reason };
   });
 }
 

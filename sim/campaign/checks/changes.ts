@@ -2,6 +2,8 @@
 import type { CheckGap, GapReason } from "../../explain/remarks/checks.ts";
 import { omit, time, type Fields } from "../swarm/data.ts";
 import { withDeadlines, withinMs } from "../swarm/timeline.ts";
+import { isLevel } from "../../scenario/format/index.ts";
+import { IF_APPLIES } from "../../scenario/reading/leaves.ts";
 
 export interface CheckPlan {
   /** Written like a scenario's `expect`. */
@@ -30,5 +32,15 @@ export function extend(plan: CheckPlan, reason: GapReason, extraMs: (name: strin
 export function whereApplicable(expect: Fields, except: readonly string[] = []): Fields {
   const names = WITH_DEADLINE.filter((name) => expect[name] && !except.includes(name));
   const marked = names.map((name) => [name, { within: time(withinMs(expect, name)), ifApplies: true }]);
+  return { ...expect, ...Object.fromEntries(marked) };
+}
+
+/** Marks these consistency levels and limits as guarantees too, so that each run asks the contract about them. */
+export function asGuarantees(expect: Fields, names: readonly string[]): Fields {
+  const marked = names.flatMap((name) => {
+    const check = expect[name];
+    if (check === true && isLevel(name)) return [[name, "ifApplies"]];
+    return typeof check === "string" ? [[name, check + IF_APPLIES]] : [];
+  });
   return { ...expect, ...Object.fromEntries(marked) };
 }

@@ -15,8 +15,8 @@ import { eventHook, unknownHooksOf, type HookUse } from "../../runtime/invariant
 import type { RunResult } from "../../result/result.ts";
 import { formatTime } from "../../text/units.ts";
 import { isCutOff } from "../jobs/verdict.ts";
-import { isOwnProtocol } from "./ownership.ts";
 import { obstacleAtEnd } from "./written.ts";
+import { isOwnProtocol } from "../../scenario/contract/guarantees.ts";
 
 type GapCause = Pick<CheckGap, "reason" | "detail">;
 

@@ -43,6 +43,7 @@ import {
   type HuntRoom,
   type ScenarioChange,
 } from "./written.ts";
+import { declaresGuarantees } from "../../scenario/contract/guarantees.ts";
 
 /** The runs that need checks. */
 export type CheckRequest =
@@ -94,8 +95,7 @@ export const guaranteesOf = (protocol: AnyProtocol, data: SwarmData): Fields => 
 /** Whether a run's expectation asks for more than the protocol guarantees in it. False if it guarantees nothing at all. */
 export function exceedsGuarantees(protocol: AnyProtocol, data: SwarmData, name: string): boolean {
   const { expect = {} } = data;
-  const declaresAny = [protocol.promises, protocol.promisesWith, protocol.swarm?.guarantees].some(Boolean);
-  if (!declaresAny || !(name in expect) || name === "invariants") return false;
+  if (!declaresGuarantees(protocol) || !(name in expect) || name === "invariants") return false;
   const declared = guaranteesOf(protocol, data);
   if (name in declared) {
     return (name === "progress" || name === "converged") && withinMs(expect, name) < withinMs(declared, name);

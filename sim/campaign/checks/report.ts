@@ -29,6 +29,7 @@ import type { Untested } from "../swarm/untested.ts";
 import { effectOf, isIdle, isLesser, neverChecked, type CountedGap, type PooledGaps } from "../tally/gaps.ts";
 import { runsWith } from "../coverage/covered.ts";
 import { isLiveness } from "./generated.ts";
+import { excludes } from "../../scenario/contract/assumptions.ts";
 
 /** The default of `nodes`. Many protocols are not meant for fewer. */
 const USUAL_NODES = 3;
@@ -62,12 +63,12 @@ function sizeRows(plan: CampaignPlan): Untested[] {
 }
 
 /** A row for the timers that are longer than every fault of the hunt, if there are any. */
-function timerRows(plan: CampaignPlan, { swarm }: AnyProtocol, report: HuntReport): Untested[] {
+function timerRows(plan: CampaignPlan, protocol: AnyProtocol, report: HuntReport): Untested[] {
   const { longerTimers = [], longestFaultNs = 0 } = report;
   if (longerTimers.length === 0) return [];
 
   const fixed = fixedTiming(plan);
-  const isTurnedOff = swarm?.without?.includes("longFaults");
+  const isTurnedOff = excludes(protocol, "longFaults");
   const why = isTurnedOff ? ", because of `swarm.without`" : fixed && `, because \`${fixed}\` is fixed`;
   const longest =
     longestFaultNs === 0 ? "no outage ended" : `the longest outage lasted ${formatDuration(longestFaultNs)}`;
@@ -124,11 +125,9 @@ export function propertyGaps(
   const checks = lesserGaps(report, isBundled);
   if (isBundled) return checks.filter((gap) => !isDeliberate(gap)).map(untestedText);
 
-  const isPartlyExempt = (gap: CountedGap): boolean =>
-    gap.reason === "exempt" && !gap.isTotal && gap.additional === undefined;
-  const partialGaps = (report.checkGaps ?? []).filter((gap) => isSelective(gap) || isPartlyExempt(gap));
+  const partialGaps = (report.checkGaps ?? []).filter(isSelective);
   const isLimit = ({ dimension, items }: Untested): boolean =>
-    dimension === "timers" || (dimension === "sizes" && items.length > 0);
+    dimension === "timers" || dimension === "liveness" || (dimension === "sizes" && items.length > 0);
   const others = (report.untested ?? []).filter(isLimit).map(({ detail }) => detail);
   const mainGaps = checks.filter((gap) => !isUnusedFeature(gap));
   return [
@@ -179,15 +178,7 @@ export function gapText(gap: CountedGap): string {
 }
 
 /** The reasons that make a gap selective. */
-const SELECTIVE: readonly GapReason[] = [
-  "removal",
-  "failedAfterCommands",
-  "model",
-  "duration",
-  "quietTime",
-  "oneHolder",
-  "byzantine",
-];
+const SELECTIVE: readonly GapReason[] = ["exempt", "model", "duration", "quietTime", "oneHolder", "byzantine"];
 
 /** Whether a check is missing from particular runs in a way that could hide a failure. */
 function isSelective(gap: CountedGap): boolean {
@@ -206,11 +197,11 @@ const BY_DESIGN: readonly GapReason[] = ["tolerance", "degraded", "permanentFaul
  */
 function isMissedByAdditional(gap: CountedGap): boolean {
   const { name, reason, additional, isInvariant, isTotalOfKind = false } = gap;
-  if (reason === "failedAfterCommands" || reason === "untimed") return true;
+  if (reason === "untimed") return true;
 
   const isByDesign = additional === "walks" ? isInvariant || isLiveness(name) : BY_DESIGN.includes(reason);
   if (isByDesign || additional === "focused" || effectOf(gap) !== "dropped") return false;
-  return isTotalOfKind || [...SELECTIVE, "withdrawn", "exempt"].includes(reason);
+  return isTotalOfKind || [...SELECTIVE, "withdrawn"].includes(reason);
 }
 
 /**
@@ -227,8 +218,8 @@ function isNotable(gap: CountedGap, { covered }: HuntReport): boolean {
 /** What the short report says of a gap. Undefined if not even the full report lists it under "Not tested". */
 export function itemsOfGap(gap: CountedGap, report: HuntReport): string[] | undefined {
   if (gap.additional === undefined) {
-    // Exemptions and limits have their own rows.
-    if (gap.reason === "exempt" || gap.reason === "writtenLimit") return undefined;
+    // Limits have their own rows.
+    if (gap.reason === "writtenLimit") return undefined;
     // An invariant need not see its event in every run.
     if (isIdle(gap) && !gap.isTotal) return undefined;
   }

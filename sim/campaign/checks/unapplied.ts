@@ -4,15 +4,20 @@
  * the options.
  *
  * A protocol's guarantees are its `promises`, or the result of `promisesWith` if they depend on its options. "Own", as
- * in `isOwnField`, means written by the user and not taken from a bundled protocol.
+ * in `isOwnDeclaration`, means written by the user and not taken from a bundled protocol.
  */
 import type { CheckGap } from "../../explain/remarks/checks.ts";
 import type { AnyProtocol, Shape } from "../../protocol.ts";
 import { declaredParts, outside } from "../../protocol/parts.ts";
 import { architectureOf } from "../../runtime/architecture.ts";
-import { promisesUnder } from "../../scenario/protocol/promises.ts";
+import {
+  promisesUnder,
+  hasOwnGuarantees,
+  isOwnDeclaration,
+  usualPromises,
+} from "../../scenario/contract/guarantees.ts";
 import type { Fields } from "../swarm/data.ts";
-import { hasOwnPromises, hasOwnSwarmGuarantees, isOwnField } from "./ownership.ts";
+import { plainSetup } from "../../scenario/contract/setup.ts";
 
 /** Whether the run evaluated the check with this name. */
 export type IsEvaluated = (name: string) => boolean;
@@ -22,20 +27,19 @@ export const namesIn = (checks: Fields): string[] =>
   Object.keys(checks).filter((name) => checks[name] && name !== "invariants");
 
 /** The names of the checks that the protocol guarantees ("promises") with these options. */
-export function promisedNames(protocol: AnyProtocol, options: Fields): string[] {
+export function promisedNames(protocol: AnyProtocol, options: Fields, nodes?: readonly string[]): string[] {
   try {
-    return namesIn(promisesUnder(protocol, options));
+    return namesIn(promisesUnder(protocol, options, plainSetup(nodes)));
   } catch {
-    return namesIn(protocol.promises ?? {}); // `promisesWith` may read an option that has no default.
+    return namesIn(usualPromises(protocol)); // `promisesWith` may read an option that has no default.
   }
 }
 
 /** The user's checks in a part that would apply only if the part ran as a protocol by itself. */
 function uncheckedInPart(part: AnyProtocol, options: Fields): string[] {
   return [
-    ...(hasOwnPromises(part) || isOwnField(part, "promisesWith") ? promisedNames(part, options) : []),
-    ...(hasOwnSwarmGuarantees(part) ? ["swarm.guarantees"] : []),
-    ...(["work", "unfinished"] as const).filter((field) => isOwnField(part, field)),
+    ...(hasOwnGuarantees(part) ? promisedNames(part, options) : []),
+    ...(["work", "unfinished"] as const).filter((field) => isOwnDeclaration(part, field)),
   ];
 }
 
@@ -46,7 +50,7 @@ export function partGaps(protocol: AnyProtocol, options: Fields, isEvaluated: Is
     const gaps = uncheckedInPart(definition, (options[partName] ?? {}) as Fields).flatMap((name): CheckGap[] => {
       // If the whole protocol declares `replicated`, only that state is compared, and the part's is not.
       if (name === "converged" && protocol.replicated) return [{ name, reason: "partState" }];
-      const isCovered = isEvaluated(name) || protocol.promises?.[name];
+      const isCovered = isEvaluated(name) || usualPromises(protocol)[name];
       return isCovered ? [] : [{ name, reason: "part" }];
     });
     const misplaced = misplacedGaps(definition).filter(({ name }) => !isEvaluated(name));
@@ -73,7 +77,7 @@ function versionGaps({ versions = {}, invariants = [] }: AnyProtocol): CheckGap[
     const added = [version.invariants ?? []]
       .flat()
       .filter(({ name }) => !invariants.some((invariant) => invariant.name === name));
-    const names = [...added.map(({ name }) => name), ...namesIn(version.promises ?? {})];
+    const names = [...added.map(({ name }) => name), ...namesIn(usualPromises(version))];
     return names.map((name): CheckGap => ({ name, reason: "version" }));
   });
 }
@@ -95,11 +99,16 @@ function sampleValuesOf(shape: Shape): readonly (string | boolean | number)[] {
  * that setting, as in `acks: all`.
  */
 export function otherOptionGaps(protocol: AnyProtocol, options: Fields): CheckGap[] {
-  if (!isOwnField(protocol, "promisesWith")) return [];
+  if (!isOwnDeclaration(protocol, "promisesWith")) return [];
+  return guaranteesWithOtherOptions(protocol, options).flatMap(({ setting, value, names }) =>
+    names.map((name): CheckGap => ({ name, reason: "otherOptions", detail: `${setting}: ${value}` })),
+  );
+}
+
+export function guaranteesWithOtherOptions(protocol: AnyProtocol, options: Fields, nodes?: readonly string[]) {
   return Object.entries((protocol.options ?? {}) as Record<string, Shape>).flatMap(([option, shape]) =>
-    sampleValuesOf(shape).flatMap((value) => {
-      const names = promisedNames(protocol, { ...options, [option]: value });
-      return names.map((name): CheckGap => ({ name, reason: "otherOptions", detail: `${option}: ${value}` }));
+    sampleValuesOf(shape).map((value) => {
+      return { setting: option, value, names: promisedNames(protocol, { ...options, [option]: value }, nodes) };
     }),
   );
 }

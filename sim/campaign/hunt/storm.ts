@@ -8,6 +8,8 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { limitsMonitoring } from "../checks/written.ts";
 import { planChecks, removeDropped } from "../checks/plan.ts";
 import type { CheckGap } from "../../explain/remarks/checks.ts";
+import { excludedFeatures } from "../../scenario/contract/assumptions.ts";
+import { isRandomFeature } from "../../scenario/contract/setup.ts";
 
 /** Adds a random schedule to the scenario's faults. Returns the checks that do not apply under it. */
 export function putUnderRandomFaults(document: ScenarioDocument, scenario: Scenario): readonly CheckGap[] {
@@ -26,10 +28,13 @@ export function putUnderRandomFaults(document: ScenarioDocument, scenario: Scena
     longOutages.length === 0 || monitoredMetrics.includes("alerts.falseAlarms")
       ? [...longOutages, "{ random: {} }"]
       : longOutages;
-  applyOverrides(
-    document,
-    items.map((value, at) => ({ path: `faults.${count + at}`, value })),
-  );
+  const excluded = excludedFeatures(scenario.protocol).filter((feature) => isRandomFeature(feature));
+  for (const [at, value] of items.entries()) {
+    const path = `faults.${count + at}`;
+    applyOverrides(document, [{ path, value }]);
+    if (excluded.length === 0) continue;
+    applyOverrides(document, [{ path: `${path}.random.without`, value: JSON.stringify(excluded) }]);
+  }
   return gaps;
 }
 

@@ -27,7 +27,7 @@ import { DEFAULT_TIMESCALE_MS } from "../swarm/timescale.ts";
 import type { RunKind } from "../swarm/run-kinds.ts";
 import { ifAllowed, ifValid, regenerated, withOutage, type WatchedJob } from "./scenarios.ts";
 import type { Watched } from "./timers.ts";
-import { assumedLimitNs, LONG_TIMER } from "../swarm/assumptions.ts";
+import { assumedLimitNs, LONG_TIMER } from "../../scenario/contract/assumptions.ts";
 import { inRound, positionOf } from "../search/schedule.ts";
 
 /** These runs may take this many events for each event of the seeds' own. At 0.5 they would be a third of the hunt. */

@@ -15,7 +15,7 @@ import { WARM_UP } from "../swarm/outline.ts";
 import { rolesIn, targetsAmong } from "../swarm/profile.ts";
 import { ifValid, setupOf, type WatchedJob } from "./scenarios.ts";
 import { TimerWatch } from "./timers.ts";
-import { LONG_TIMER } from "../swarm/assumptions.ts";
+import { LONG_TIMER } from "../../scenario/contract/assumptions.ts";
 import { NO_GUARANTEES } from "../../scenario/protocol/added-guarantees.ts";
 import { OBSERVERS } from "../../observe/index.ts";
 import type { RunOptions } from "../../run/options.ts";

@@ -16,8 +16,9 @@ import {
 } from "../../scenario/values/quantities.ts";
 import { servingNodes } from "../assess/remedies.ts";
 import { isFields, millisecondsOf, time, type Fields, type SwarmData } from "../swarm/data.ts";
-import { OUTAGES } from "../swarm/features.ts";
+import { OUTAGES } from "../../scenario/contract/features.ts";
 import { OUTAGE_KINDS } from "./timers.ts";
+import { excludedFeatures } from "../../scenario/contract/assumptions.ts";
 
 /** The share of runs that prolong the scenario's own outage, if it has one. The other runs add an outage. */
 const PROLONGED_SHARE = 0.5;
@@ -43,7 +44,7 @@ export const hasFaultLength = (data: SwarmData): boolean => randomItems(data).so
 
 /** The outages of one node that the protocol and a `random` item allow. */
 function allowedOutages(data: SwarmData, { protocol, world: { nodes } }: Scenario): Fields[] {
-  const excluded = [...(protocol.swarm?.without ?? []), ...(nodes.length > 1 ? [] : ["isolate", "partition"])];
+  const excluded = [...excludedFeatures(protocol), ...(nodes.length > 1 ? [] : ["isolate", "partition"])];
   const stated = randomItems(data);
   return (stated.length > 0 ? stated : [{}]).flatMap(({ kinds = OUTAGES, nodes: targets = "all" }: Fields) => {
     const victims = nodes.filter((node) => targets === "all" || [targets].flat().includes(node));

@@ -74,7 +74,7 @@ export class Switchboard {
     return {
       ...this.#suspendedIn(protocol, checks),
       ...(invariants && { invariants: invariants.map(original) }),
-      ...(swarm && { swarm: this.#suspendedIn(swarm, ["plan", "guarantees", "tolerates"]) }),
+      ...(swarm && { swarm: this.#suspendedIn(swarm, ["plan", "tolerates"]) }),
     };
   }
 

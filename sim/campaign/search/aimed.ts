@@ -7,8 +7,8 @@ import { coveredKey, namedKeys } from "../coverage/covered.ts";
 import type { CampaignPlan } from "../jobs/job.ts";
 import { fixedTiming, isUnrestricted } from "../long-faults/scenarios.ts";
 import type { Watched } from "../long-faults/timers.ts";
-import { LONG_TIMER } from "../swarm/assumptions.ts";
-import { featuresOfFault } from "../swarm/features.ts";
+import { LONG_TIMER, declaredBounds } from "../../scenario/contract/assumptions.ts";
+import { featuresOfFault } from "../../scenario/contract/features.ts";
 import type { Generation } from "../swarm/generate.ts";
 import { generationOf, statedIn, withMutant } from "../swarm/plan.ts";
 import { DEFAULT_TIMESCALE_MS } from "../swarm/timescale.ts";
@@ -40,7 +40,7 @@ function conflictingSetting(plan: CampaignPlan): string | undefined {
 const isWanted = ({ walks, longFaults }: CampaignPlan): boolean => (walks ?? longFaults) !== undefined;
 
 function dependsOnTime({ scenario, timers, readsClock }: Watched, { swarm }: CampaignPlan): boolean {
-  if (readsClock || swarm?.profile.readsClock || scenario.protocol.swarm?.assumes !== undefined) return true;
+  if (readsClock || swarm?.profile.readsClock || declaredBounds(scenario.protocol)) return true;
 
   const timescaleMs = scenario.generated?.timescaleMs ?? DEFAULT_TIMESCALE_MS;
   return timers.some(({ delayNs }) => delayNs > ms(LONG_TIMER * timescaleMs));

@@ -6,7 +6,6 @@
  */
 import { SlowRunError } from "../../run/driving/patience.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { withChecksAfterCommands } from "../checks/after-commands.ts";
 import { readData, writeData } from "../shrink/data.ts";
 import type { PlannedScenario } from "../swarm/plan.ts";
 import { NOTHING } from "./fold.ts";
@@ -26,8 +25,7 @@ export function attempt(runs: SeedRuns, forms: Forms, form: RunForm = {}): Searc
   const isSettled = quickOutcome?.kind === "pass" || quickOutcome?.kind === "endless";
   const scenario = isSettled ? quick : forms(false);
   if (scenario === undefined) return undefined;
-  const outcome = isSettled ? quickOutcome : withText(runOrAbort(runs, scenario, { ...form, mostEvents }), scenario);
-  return scenario.change ? withAllChecks(runs, outcome, scenario.change, mostEvents) : outcome;
+  return isSettled ? quickOutcome : withText(runOrAbort(runs, scenario, { ...form, mostEvents }), scenario);
 }
 
 /** A run that is too slow must not take the verdict from the seed's own run. */
@@ -46,19 +44,4 @@ export function withText(outcome: Searched, { source }: Scenario): Searched {
     ...outcome,
     failures: outcome.failures.map((failure) => ({ walked: writeData(readData(source)), ...failure })),
   };
-}
-
-/**
- * Repeats a generated run with the liveness checks that it left out because its commands may have removed nodes.
- */
-export function withAllChecks(
-  runs: SeedRuns,
-  outcome: Searched,
-  change?: PlannedScenario["change"],
-  mostEvents = runs.plan.mostEvents,
-): Searched {
-  // An earlier release may have recorded a pass without them.
-  if (runs.job.recorded || runs.means.generator) return outcome;
-  const run = (scenario: Scenario, isFull: boolean) => runs.run(scenario, { isFull, mostEvents });
-  return withChecksAfterCommands({ ...runs, change, run }, outcome);
 }

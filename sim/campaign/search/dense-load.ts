@@ -25,6 +25,7 @@ import { attempt } from "./attempt.ts";
 import { fold } from "./fold.ts";
 import type { Search, Searched, SeedRuns } from "./search.ts";
 import { OBSERVERS } from "../../observe/index.ts";
+import { excludes } from "../../scenario/contract/assumptions.ts";
 
 const LOAD = { rate: "500/s", keys: { count: 1_000 } };
 const LOAD_MS = 2_000;
@@ -50,10 +51,10 @@ export const denseLoad: Search = {
   applies({ plan, protocols }) {
     if (plan.swarm === undefined || plan.module === undefined) return false;
     const { protocol, stated, faultLengthMs } = generationOf(plan, protocols);
-    const { workload, without: excluded = [] } = protocol.swarm ?? {};
+    const workload = protocol.swarm?.workload;
 
     const hasRequests = !lacksClients(protocol) && !isProgram(protocol.client) && stated.workload?.["clients"] !== 0;
-    const isLoadChosen = setsLoad(stated.workload) || setsLoad(workload) || excluded.includes("sustainedLoad");
+    const isLoadChosen = setsLoad(stated.workload) || setsLoad(workload) || excludes(protocol, "sustainedLoad");
     const isTimed = "duration" in stated || (stated.faults?.length ?? 0) > 0 || faultLengthMs !== undefined;
     return hasRequests && !isLoadChosen && !isTimed;
   },

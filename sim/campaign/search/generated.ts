@@ -11,7 +11,7 @@
 import { brokenLinksClaim } from "../../protocol/variants/claims.ts";
 import { ifValid } from "../long-faults/scenarios.ts";
 import { freeCommands } from "../swarm/faults/actions.ts";
-import { featuresOf } from "../swarm/features.ts";
+import { featuresOf } from "../../scenario/contract/features.ts";
 import { lacksClients } from "../swarm/focused.ts";
 import type { Generation } from "../swarm/generate.ts";
 import { livenessRunOf, type AdditionalRun } from "../swarm/liveness/runs.ts";

@@ -24,6 +24,7 @@ import { attempt, type Forms } from "./attempt.ts";
 import { fold, replacedBy } from "./fold.ts";
 import { breaksLinks } from "./generated.ts";
 import type { Search, Searched, SeedRuns } from "./search.ts";
+import { excludes } from "../../scenario/contract/assumptions.ts";
 
 type WatchedRuns = SeedRuns & WatchedJob;
 
@@ -34,8 +35,7 @@ const MAX_CHAIN = 3;
 /** With more background events than this per node and timescale, a run consists mostly of heartbeats. */
 const MOSTLY_IDLE = 300;
 
-const isExcluded = ({ scenario }: Watched): boolean =>
-  scenario.protocol.swarm?.without?.includes("longFaults") === true;
+const isExcluded = ({ scenario }: Watched): boolean => excludes(scenario.protocol, "longFaults");
 
 /** A search that needs the seed's timers. `swarm.without` can turn it off, unless `isNeeded` is true. */
 const longSearch = (

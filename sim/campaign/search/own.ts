@@ -5,7 +5,6 @@
 import { load } from "../../scenario/load.ts";
 import { withGaps } from "../checks/account.ts";
 import type { Failure, Job } from "../jobs/job.ts";
-import { withAllChecks } from "./attempt.ts";
 import { replacedBy } from "./fold.ts";
 import type { Search } from "./search.ts";
 
@@ -26,6 +25,6 @@ export const ownScenario: Search = {
     if (job.walked !== undefined) {
       return runs.run(load({ text: job.walked, file: plan.file, protocols }), { isFull: !job.lean });
     }
-    return withGaps(replacedBy(before, withAllChecks(runs, runs.runOwn())), before.checkGaps ?? []);
+    return withGaps(replacedBy(before, runs.runOwn()), before.checkGaps ?? []);
   },
 };

@@ -26,7 +26,7 @@ import { Dice } from "../../scenario/random/dice.ts";
 import { withChecksOf } from "../checks/account.ts";
 import type { Failure } from "../jobs/job.ts";
 import { fixedTiming, ifAllowed, ifValid } from "../long-faults/scenarios.ts";
-import { assumedLimitNs } from "../swarm/assumptions.ts";
+import { assumedLimitNs } from "../../scenario/contract/assumptions.ts";
 import { readData, writeData } from "../shrink/data.ts";
 import { compact, omit, type Fields, type SwarmData } from "../swarm/data.ts";
 import type { Generation } from "../swarm/generate.ts";

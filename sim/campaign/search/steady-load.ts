@@ -15,7 +15,7 @@ import { withGaps } from "../checks/account.ts";
 import { isLiveness } from "../checks/generated.ts";
 import { guaranteesOf } from "../checks/plan.ts";
 import { fixedTiming, ifValid } from "../long-faults/scenarios.ts";
-import { assumedBounds } from "../swarm/assumptions.ts";
+import { assumedBounds, excludes } from "../../scenario/contract/assumptions.ts";
 import type { RunContext } from "../swarm/context.ts";
 import { time, type Fields, type SwarmData } from "../swarm/data.ts";
 import { freeCommands, sampleCommands } from "../swarm/faults/actions.ts";
@@ -67,7 +67,7 @@ export const steadyLoad: Search = {
     if (plan.swarm === undefined || fixedTiming(plan) !== undefined) return false;
     const { protocol, stated } = generationOf(plan, protocols);
     const hasRequests = !lacksClients(protocol) && !isProgram(protocol.client);
-    return hasRequests && !setsPace(stated.workload) && !protocol.swarm?.without?.includes(NAME);
+    return hasRequests && !setsPace(stated.workload) && !excludes(protocol, NAME);
   },
 
   run(runs, seedSoFar) {

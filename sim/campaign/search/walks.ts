@@ -22,6 +22,7 @@ import { takeWalks, type WalkMeans, type Walked } from "../walks/walks.ts";
 import { actedIn, withCounts } from "./fold.ts";
 import { budgetedSlices, CLOSING, closingSlices, positionOf, sliceAt, stepsOfSlice } from "./schedule.ts";
 import type { Search, Searched, SeedRuns } from "./search.ts";
+import { excludes } from "../../scenario/contract/assumptions.ts";
 
 /** If a slice has no walks, only every 16th says why. A shorter hunt would have had few walks anyway. */
 const REMARK_EVERY = 16;
@@ -48,7 +49,7 @@ export const unkeptSetting = (stated: Fields): string | undefined =>
 function obstacleOf({ protocol, stated }: Generation): WalkObstacle | undefined {
   const setting = unkeptSetting(stated);
   // Walks delay messages at will, so they do not suit a protocol that excludes a fault that delays them.
-  const fault = DELAYS.find((kind) => protocol.swarm?.without?.includes(kind));
+  const fault = DELAYS.find((kind) => excludes(protocol, kind));
   if (isAsyncNode(protocol)) return { type: "guest" };
   if (protocol.model === "bank" || programOf(protocol)?.generator !== undefined) return { type: "arguments" };
   if (fault !== undefined) return { type: "delays", fault };

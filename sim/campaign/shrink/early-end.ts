@@ -5,7 +5,6 @@
  */
 import { ms, seconds } from "../../kernel/time.ts";
 import { probe } from "../../run/probe.ts";
-import { declaresGuarantees } from "../../scenario/protocol/added-guarantees.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Failure } from "../jobs/job.ts";
 import { isSafetyCheck } from "../safety.ts";
@@ -36,7 +35,7 @@ export function cutAfterViolation(scenario: Scenario, failure: Failure): string 
   // The other checks may need the time that is cut. `held-checks.ts` restores those that still hold.
   const written = readData(scenario.source);
   const expectation = Object.hasOwn(sectionOf(written, "expect"), failure.name) ? failure.name : "invariants";
-  const focused = withOnlyExpectation(written, expectation, declaresGuarantees(scenario.protocol));
+  const focused = withOnlyExpectation(written, expectation, scenario.protocol);
 
   const active = truncated(focused, cutNs);
   const faults = faultsOf(active).map((fault) => endingBy(fault, cutNs));

@@ -7,7 +7,7 @@ import { driveNow } from "../../run/drive.ts";
 import { review } from "../../run/run.ts";
 import { lastingKinds } from "../../scenario/cluster/fault-list.ts";
 import { demandsHarm } from "../../scenario/outcome/harm.ts";
-import { promisesUnder } from "../../scenario/protocol/promises.ts";
+import { promisesIn } from "../../scenario/contract/guarantees.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { Expectation, Scenario } from "../../scenario/scenario.ts";
 import { expectationName } from "../audit/audit.ts";
@@ -40,7 +40,7 @@ export async function withHeldChecks(shrunk: Shrunk, original: string, options: 
   const smallest = readData(shrunk.text);
   const hasLastingFault = lastingKinds(scenarioFrom(smallest, options.protocols).world).length > 0;
   const values = {
-    ...promisesUnder(scenario.protocol, scenario.world.options),
+    ...promisesIn(scenario),
     ...sectionOf(readData(original), "expect"),
   };
 

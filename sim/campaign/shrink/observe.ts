@@ -1,6 +1,6 @@
 /** Observes one run for the passes: when it failed, which operations it had, and which nodes its faults targeted. */
 import type { AlertGrades } from "../../metrics/alerts/grade.ts";
-import { promisesUnder } from "../../scenario/protocol/promises.ts";
+import { promisesIn } from "../../scenario/contract/guarantees.ts";
 import type { RunResult } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Run, RunOptions } from "../../run/run.ts";
@@ -253,8 +253,7 @@ export function observationOf(observed: ObservedRun, result: RunResult, target: 
     faults: observer.faults,
     disturbed: observer.disturbed,
     forGood: result.faults.filter(isPermanent),
-    isPromised:
-      world.options[target.name] === true || Object.hasOwn(promisesUnder(protocol, world.options), target.name),
+    isPromised: world.options[target.name] === true || Object.hasOwn(promisesIn({ protocol, world }), target.name),
     events: result.events,
     elections: observer.elections,
     alerts: result.alerts,

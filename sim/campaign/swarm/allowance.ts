@@ -1,35 +1,12 @@
-/**
- * What a hunt may do to a protocol: only what it claims to survive, by its `swarm.without`, `swarm.assumes`, `swarm.plan`
- * and options. Generated scenarios and aimed walks both ask here.
- */
+/** How far a generated run or an aimed walk may go in time, by the protocol's assumptions and its `swarm.plan`. */
 import { ms, NS_PER_MS } from "../../kernel/time.ts";
-import { assumedLimitNs, LONG_TIMER, assumedBounds } from "./assumptions.ts";
+import { assumedLimitNs, LONG_TIMER, assumedBounds } from "../../scenario/contract/assumptions.ts";
 import type { RunContext } from "./context.ts";
-import { isFields, type Fields } from "./data.ts";
-import { featuresOfFault } from "./features.ts";
 
 /** An outage stays below this share of a duration that is declared with `weakens`. */
 const BELOW_OPTION = 0.95;
 /** In timescales: the longest outage if the protocol excludes `longFaults`. */
 const SHORT_OUTAGE = 16;
-
-/** A protocol that excludes loss also excludes the loss of one message, and likewise for delays. */
-const IMPLIED: { readonly [kind: string]: string } = { dropMessage: "flaky", clog: "slow" };
-
-/** The features that a fault uses. `clients` are the names of the run's clients. */
-export function featuresNeededBy(fault: Fields, clients: readonly string[]): string[] {
-  const features = featuresOfFault(fault);
-  const implied = features.flatMap((feature) => IMPLIED[feature] ?? []);
-
-  const { clog } = fault;
-  const namesClient = (target: unknown): boolean => [target].flat().some((name) => clients.includes(String(name)));
-  const targets = Object.values(fault).flatMap((value) => (isFields(value) ? Object.values(value) : [value]));
-  if (!("upgrade" in fault) && targets.some(namesClient)) implied.push("clientFaults");
-  // A node cannot distinguish a second copy of a request from a retry.
-  if (isFields(clog) && clog["copy"] === true && namesClient(clog["from"])) implied.push("retries");
-
-  return [...new Set([...features, ...implied])];
-}
 
 /** In nanoseconds. A bound that the protocol does not declare is Infinity. */
 export interface TimeAllowance {

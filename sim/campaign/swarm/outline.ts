@@ -10,7 +10,7 @@
  *   a run that tests progress under a lasting condition, and `context.additional` for an extra run of a seed.
  */
 import { looksAtEnd } from "../../observe/checks/rules/calm.ts";
-import { promisesUnder } from "../../scenario/protocol/promises.ts";
+import { promisesUnder } from "../../scenario/contract/guarantees.ts";
 import type { FaultWindow, RunContext } from "./context.ts";
 import { clientCount, type SwarmData } from "./data.ts";
 import { factor, type Factor } from "./design.ts";
@@ -19,6 +19,7 @@ import { faultsEndMs } from "./swarm-run.ts";
 import { outlastingFactors, outlastingPhaseMs } from "./faults/outlasting.ts";
 import type { RunKind } from "./run-kinds.ts";
 import type { Ending } from "./timeline.ts";
+import { plainSetup } from "../../scenario/contract/setup.ts";
 
 export interface Outline {
   readonly ending: Ending;
@@ -63,11 +64,11 @@ function faultPhaseMs(context: RunContext): number {
 }
 
 /** Clients stop with the faults so that no later write hides the damage. That is no use if nothing would show it. */
-function guaranteesOnlyProgress({ protocol, swarm, options, stated }: RunContext): boolean {
-  const hasOtherChecks = swarm.guarantees !== undefined || stated.expect !== undefined || looksAtEnd(protocol);
+function guaranteesOnlyProgress({ protocol, plan, options, nodes, stated }: RunContext): boolean {
+  const hasOtherChecks = plan.expect !== undefined || stated.expect !== undefined || looksAtEnd(protocol);
   // A hunt also reports the writes that replicas lose, with or without a guarantee.
   if (hasOtherChecks || protocol.replicated !== undefined) return false;
-  return Object.keys(promisesUnder(protocol, options)).length === 1;
+  return Object.keys(promisesUnder(protocol, options, plainSetup(nodes))).length === 1;
 }
 
 /**
@@ -80,9 +81,9 @@ function canShowProgress({ allows }: RunContext, { workload, network }: SwarmDat
 }
 
 function choosesRecovery(context: RunContext, base: SwarmData): boolean {
-  const { protocol, options, kind, choose } = context;
+  const { protocol, options, nodes, kind, choose } = context;
   const isChosenEnding = kind !== "tiny" && choose(ENDING) !== "stop and read";
-  const favoursRecovery = "progress" in promisesUnder(protocol, options);
+  const favoursRecovery = "progress" in promisesUnder(protocol, options, plainSetup(nodes));
   if (!favoursRecovery) return isChosenEnding && base.workload?.["retry"] !== false;
 
   // Only a recovery can show `progress`, so a protocol that guarantees it gets one in most runs.

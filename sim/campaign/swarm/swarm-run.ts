@@ -1,16 +1,13 @@
-/**
- * Turns a scenario's data into the `SwarmRun` that a protocol's `swarm.guarantees` and `swarm.exemptions` receive. An
- * exemption skips checks in some runs, as in `{ skips: ["progress"], when: (run) => run.uses("skew"), because: … }`.
- */
+/** Describes a scenario that is still data to the protocol's `promisesWith`, and to the `expect` of its plan. */
 import type { AnyProtocol, Settings, SwarmRun } from "../../protocol.ts";
-import type { SwarmExemption } from "../../protocol/swarm.ts";
-import { drawable } from "../../scenario/random/kinds.ts";
 import { LEAST_RETRANSMISSION_NS } from "../../world/network/connection.ts";
 import { nodeNames } from "./cluster.ts";
 import { isFields, millisecondsOf, type Fields, type SwarmData } from "./data.ts";
-import { callDeclared } from "./declared.ts";
-import { featuresOf } from "./features.ts";
+import { featuresOf } from "../../scenario/contract/features.ts";
 import { readOptions } from "./written-options.ts";
+import { isRandomFeature } from "../../scenario/contract/setup.ts";
+import { operationsOf } from "../../scenario/workload/operations.ts";
+import { usualOperations } from "../../scenario/workload/workload.ts";
 
 export function runOf(protocol: AnyProtocol, data: SwarmData): SwarmRun {
   const options = readOptions(protocol, data.options ?? {});
@@ -25,18 +22,24 @@ export function runOf(protocol: AnyProtocol, data: SwarmData): SwarmRun {
     faults: (data.faults ?? []) as readonly Settings[],
     faultsEndMs: faultsEndMs(data),
     stallNs: stallNsOf(network),
-    uses: (feature) => features.has(feature) || (features.has("random") && mayOccurAtRandom(data, feature)),
+    levels: writtenLevels(data.workload ?? {}),
+    uses: (feature) =>
+      features.has(feature) || invokes(protocol, data.workload ?? {}, feature) || mayOccurAtRandom(data, feature),
   };
 }
 
-/** The protocol's exemptions that apply to the scenario. */
-export function exemptionsOf(protocol: AnyProtocol, data: SwarmData): SwarmExemption[] {
-  if (protocol.swarm?.exemptions === undefined) return [];
-  return exemptionsIn(protocol, runOf(protocol, data));
+/** The counterpart of `levelsIn`, for a workload that is still data. */
+function writtenLevels({ levels = {}, script = [] }: Fields): string[] {
+  const generated = Object.values(levels as Fields).flatMap((mix) => (isFields(mix) ? Object.keys(mix) : String(mix)));
+  return [...generated, ...(script as Fields[]).flatMap(({ level }) => (level === undefined ? [] : String(level)))];
 }
 
-export function exemptionsIn({ swarm }: AnyProtocol, run: SwarmRun): SwarmExemption[] {
-  return callDeclared("exemptions", () => swarm?.exemptions?.filter(({ when }) => when(run)) ?? []);
+function invokes(protocol: AnyProtocol, { operations, script }: Fields, operation: string): boolean {
+  if (!operationsOf(protocol).includes(operation)) return false;
+  const listed = script ?? operations ?? usualOperations(protocol).map(({ f }) => f);
+  return [listed]
+    .flat()
+    .some((item) => (isFields(item) ? item[operation] !== undefined && item[operation] !== 0 : item === operation));
 }
 
 /** If no later message follows a lost one, an ordered link waits for its retransmission timer. */
@@ -47,14 +50,10 @@ function stallNsOf(network: Settings): number {
 
 /** Whether one of the scenario's `random` items may generate the feature. */
 function mayOccurAtRandom({ faults = [] }: SwarmData, feature: string): boolean {
-  const isFormOfCrash = feature === "powerLoss" || feature === "clientFaults";
-  const kind = isFormOfCrash ? "crash" : feature;
-
   return faults.some(({ random }) => {
     if (random === undefined) return false;
     const listedKinds = isFields(random) ? random["kinds"] : undefined;
-    const kinds = Array.isArray(listedKinds) ? listedKinds : Object.keys(drawable);
-    return kinds.includes(kind);
+    return isRandomFeature(feature, Array.isArray(listedKinds) ? listedKinds : undefined);
   });
 }
 

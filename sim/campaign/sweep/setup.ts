@@ -9,6 +9,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { linkConfig } from "../../world/network/link.ts";
 import { claimedGuarantees, type ClaimedGuarantee } from "./held.ts";
 import { defaultTimesOf } from "./lengths.ts";
+import { declaredBounds } from "../../scenario/contract/assumptions.ts";
 
 /** Round trips are computed among at most this many zones or nodes, because the number of pairs grows quadratically. */
 const MOST_ZONES = 30;
@@ -103,6 +104,6 @@ export function setupOf(scenario: Scenario): CellSetup {
     hasDefaultDuration: defaultTimesOf(scenario).duration,
     hasDefaultStart: defaultTimesOf(scenario).from,
     guarantees: claimedGuarantees(scenario),
-    assumes: scenario.protocol.swarm?.assumes,
+    assumes: declaredBounds(scenario.protocol),
   };
 }

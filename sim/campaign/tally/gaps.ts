@@ -144,7 +144,7 @@ export class GapTally {
     // A part of a check was never made if every run that made the check dropped that part.
     if (gap.hook !== undefined && !gap.isInvariant) return dropping === this.#evaluated.get(gap.name);
     // An invariant is in every run, so it is total only by the test above. A guarantee may be in only some runs
-    // (`swarm.guarantees`), so it is total if none of them checked it.
+    // (`promisesWith`), so it is total if none of them checked it.
     const { name, isInvariant } = gap;
     // A stronger consistency level covers a weaker one.
     const covers = (evaluated: string): boolean => {
@@ -159,7 +159,7 @@ export class GapTally {
 export const isIdle = ({ reason }: CheckGap): boolean => reason === "noEvent" || reason === "noCall";
 
 /** A scenario about a bundled protocol usually studies one of its guarantees, and leaves out the others on purpose. */
-const DELIBERATE: readonly GapReason[] = ["options", "expect", "invariantsOff"];
+const DELIBERATE: readonly GapReason[] = ["options", "withdrawn", "expect", "invariantsOff"];
 /** These drop no guarantee of the system itself, or only under other options or faults. */
 const ALWAYS_LESSER: readonly GapReason[] = [
   "writtenLimit",

@@ -5,7 +5,13 @@ import type { AnyProtocol } from "../../protocol.ts";
 import type { Failure } from "../jobs/job.ts";
 import { OUTAGE_KINDS } from "../long-faults/timers.ts";
 import { calmPeriodNs } from "../swarm/allowance.ts";
-import { LONG_TIMER, assumedBounds, type AssumedBounds } from "../swarm/assumptions.ts";
+import {
+  LONG_TIMER,
+  assumedBounds,
+  type AssumedBounds,
+  declaredBounds,
+  excludes,
+} from "../../scenario/contract/assumptions.ts";
 import { nodeNames } from "../swarm/cluster.ts";
 import { isFields, millisecondsOf, type Fields, type SwarmData } from "../swarm/data.ts";
 import { timeoutOf } from "../swarm/timescale.ts";
@@ -78,7 +84,7 @@ function assumedExtentOf(protocol: AnyProtocol, data: SwarmData): Extent {
   const { outageMs } = assumedBounds(protocol);
   const calmNs = outageMs === Infinity ? 0 : calmPeriodNs(ms(outageMs), timescaleMsOf(protocol, data));
   const extent = extentOf(data, nodeNames(protocol, data), calmNs);
-  const isOneAtATime = protocol.swarm?.without?.includes("overlappingOutages") === true;
+  const isOneAtATime = excludes(protocol, "overlappingOutages");
   return isOneAtATime ? { ...extent, outageMs: extent.jointOutageMs } : extent;
 }
 
@@ -113,7 +119,7 @@ function errorMsOf({ by, drift, stopped }: Fields, lengthMs: number): number {
 
 /** Whether `candidate` exceeds one of the protocol's bounds by more than `before` did. */
 export function exceedsBounds(protocol: AnyProtocol, candidate: SwarmData, before: SwarmData): boolean {
-  if (protocol.swarm?.assumes === undefined) return false;
+  if (declaredBounds(protocol) === undefined) return false;
 
   const bounds = assumedBounds(protocol);
   const extent = assumedExtentOf(protocol, candidate);
@@ -137,6 +143,6 @@ export function timeNeedsOf(
     ...(clockErrorMs > 0 && { clockErrorNs: Math.round(ms(clockErrorMs)) }),
     ...(isOutageLong && { outageNs: Math.round(ms(outageMs)) }),
     ...(needsOverlap && { overlappingNs: Math.round(ms(jointOutageMs)) }),
-    ...(protocol.swarm?.assumes && { assumes: protocol.swarm.assumes }),
+    ...(declaredBounds(protocol) && { assumes: declaredBounds(protocol) }),
   };
 }

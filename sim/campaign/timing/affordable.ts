@@ -1,7 +1,7 @@
 /** The real durations, with the long ones shortened together until a run that outlasts them is affordable. */
 import type { AnyProtocol } from "../../protocol.ts";
 import { formatDurationRange } from "../../scenario/values/quantities.ts";
-import { LONG_TIMER } from "../swarm/assumptions.ts";
+import { LONG_TIMER } from "../../scenario/contract/assumptions.ts";
 import type { Fields } from "../swarm/data.ts";
 import { optionPaths, readOptions } from "../swarm/written-options.ts";
 import { MAX_DELAY_RATIO } from "../swarm/timescale.ts";

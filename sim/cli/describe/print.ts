@@ -51,7 +51,7 @@ export function formatSummary(entry: ProtocolEntry, name: string, style: Style):
         ["counterparts", aliases(/* isAccepted */ false)],
       ];
     }
-    if (title === "guarantees") return [[title, pairs(entry.guarantees).join(", ")]];
+    if (title === "guarantees") return [];
     return [[title, firstNames(namesIn(entry, title), room)]];
   });
 
@@ -66,6 +66,7 @@ export function formatSummary(entry: ProtocolEntry, name: string, style: Style):
   return joinBlocks([
     headingOf(entry, style),
     protocolFacts(entry, style),
+    contractSection(entry, style),
     `${style.paint.bold("Sections")}\n${factTable(Object.fromEntries(rows), style)}`,
     section("Details", furtherCommands, style),
   ]);
@@ -153,8 +154,11 @@ function protocolFacts({ resembles, operations, model, page }: ProtocolEntry, st
   return factTable({ Resembles: resembles, Operations: operations, Model: model, Manual: page }, style);
 }
 
+const contractSection = ({ contract }: ProtocolEntry, style: Style): string =>
+  section("Guarantees with default options", contract, style);
+
 function protocolSections(entry: ProtocolEntry, style: Style): string[] {
-  const { guarantees, metrics } = entry;
+  const { metrics } = entry;
   const withStatistics = metrics.map(({ name, summary, statistics }) => ({
     name,
     summary: `${sentence(summary)} (${statistics.map((statistic) => `.${statistic}`).join(", ")})`,
@@ -164,11 +168,7 @@ function protocolSections(entry: ProtocolEntry, style: Style): string[] {
     settingSection("Options", entry.options, style),
     aliasSection(aliasesIn(entry, true), style, "Aliases, which a scenario may write for these options"),
     aliasSection(aliasesIn(entry, false), style, "Counterparts, which differ in meaning or unit and are not accepted"),
-    titled(
-      "Guarantees with default options",
-      pairs(guarantees).map((pair) => `  ${pair}`),
-      style,
-    ),
+    contractSection(entry, style),
     section("Invariants", entry.invariants, style),
     ...(entry.state === undefined ? [] : stateSections(entry.state, style)),
     settingSection("Commands, for use in `faults`", entry.commands, style),

@@ -94,9 +94,7 @@ export function testEvidence(operations: Partial<Operations> = {}, additionalRun
 }
 
 /** The expectations, each with its number of runs unless all runs checked it. */
-export function checkedText({ expected = [], checked, runs, remarks = [], checkGaps }: HuntResult): string {
-  if (remarks.some(({ kind }) => kind === "hunt.onlyExceptions")) return "only that no handler throws";
-
+export function checkedText({ expected = [], checked, runs, checkGaps }: HuntResult): string {
   const withRuns = (name: string, count = runs): string => {
     if (count === runs) return name;
     if (name !== RECOVERS) return `${name} (skipped in ${countOf(runs - count, "run")})`;
@@ -206,10 +204,11 @@ function gapsOf(result: HuntResult): UntestedText[] {
       () =>
         `faults that outlast the ${gap(namedTimers)}`,
   );
-  const fixedTexts = [...itemsOf("sizes"), ...itemsOf("liveness"), ...itemsOf("searches")];
+  const fixedTexts = [...itemsOf("sizes"), ...itemsOf("searches")];
 
   return [
     ...skippedGaps,
+    ...itemsOf("liveness").map((text) => () => text),
     ...timerGaps,
     ...fixedTexts.map((text) => () => text),
     ...listedGap("undeclared guarantee", undeclaredGuarantees(result, skipped)),

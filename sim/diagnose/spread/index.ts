@@ -13,6 +13,7 @@ import { endsLacking, followWrite } from "./follow.ts";
 import { WriteHistory } from "./history.ts";
 import { holdingsOf, originOf } from "./holdings.ts";
 import { ofStaleRead } from "./stale-read.ts";
+import { promisesIn } from "../../scenario/contract/guarantees.ts";
 
 export { catchUpsIn, WriteHistory };
 
@@ -71,9 +72,7 @@ export function conflictIn(scenario: Scenario, repeat: () => WriteHistory | unde
   return conflict && { write: conflict.write.id, areSiblings: conflict.defeat.areSiblings };
 }
 
-function isLinearizable({ protocol, world }: Scenario): boolean {
-  return { ...protocol.promises, ...protocol.promisesWith?.(world.options) }.linearizable === true;
-}
+const isLinearizable = (scenario: Scenario): boolean => "linearizable" in promisesIn(scenario);
 
 /** A log orders all writes. One that its leader rolls back is lost, which has its own step. */
 const mayConflict = (scenario: Scenario): boolean =>

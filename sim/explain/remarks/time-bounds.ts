@@ -1,5 +1,5 @@
 /** Reports how large a failure's clock error or outage was, and which line of `swarm` bounds it. */
-import { formatDuration } from "../../text/units.ts";
+import { formatDuration, formatTime } from "../../text/units.ts";
 
 export interface TimeNeeds {
   readonly clockErrorNs?: number | undefined;
@@ -40,4 +40,13 @@ function overlapText(overlappingNs: number, bound: string): string {
     `${formatDuration(overlappingNs)}. A timeout needs a margin of ${bound} for each node that can affect it. ` +
     'To assume one outage at a time, add "overlappingOutages" to `swarm.without`.'
   );
+}
+
+/** `name` is that of the bound in `swarm.assumes`. */
+export function exceededBoundText(
+  name: string,
+  { boundNs, reachedNs }: { boundNs: number; reachedNs: number },
+): string {
+  const what = name === "outage" ? "an outage" : "a clock error";
+  return `this run has ${what} of ${formatTime(reachedNs)}, and the protocol assumes at most ${formatTime(boundNs)}`;
 }

@@ -13,7 +13,7 @@ import type { Stepper } from "../../world/schedule/stepper.ts";
 import type { Run } from "../../run/run.ts";
 import { assertionText, obstacleText, writtenStep } from "./rules/schedule-words.ts";
 import type { Observer } from "../../run/observer.ts";
-import { longestTime } from "../../scenario/protocol/promises.ts";
+import { longestTime } from "../../scenario/contract/guarantees.ts";
 import { formatDuration } from "../../scenario/values/quantities.ts";
 import type { Repeat } from "../../run/observer.ts";
 

@@ -13,10 +13,11 @@ import { copyState, equal, type AnyProtocol } from "../../protocol.ts";
 import { baseChecksOf } from "../../protocol/invariants/bundled.ts";
 import { inheritanceOf } from "../../protocol/variants/inheritance.ts";
 import { comparedParts, declaredParts } from "../../protocol/parts.ts";
-import { promisesUnder } from "../../scenario/protocol/promises.ts";
+import { promisesIn, promisesOfAncestor } from "../../scenario/contract/guarantees.ts";
 import type { Keeper } from "../../world/observe/copies.ts";
 import type { Run } from "../../run/run.ts";
 import type { Observer } from "../../run/observer.ts";
+import { usualPromises } from "../../scenario/contract/guarantees.ts";
 
 /** Whether the protocol lists the check in `knownUntested`. The field is ignored unless it is an array. */
 const isKnownUntested = ({ knownUntested }: AnyProtocol, name: string): boolean =>
@@ -30,22 +31,20 @@ function replacedInvariants(protocol: AnyProtocol): Remark[] {
   return [remark("checks.replaced", base.name, { names: base.dropped, narrowed: base.narrowed }), ...ofParts];
 }
 
-/** A remark if the protocol lacks guarantees that a base has with this run's options. */
-function droppedGuarantees({ protocol, world: { options = {} } }: Run["scenario"]): Remark[] {
-  const base = inheritanceOf(protocol);
+/** A remark if the protocol lacks guarantees that a base has in this scenario. */
+function droppedGuarantees(scenario: Run["scenario"]): Remark[] {
+  const base = inheritanceOf(scenario.protocol);
   if (base === undefined) return [];
 
-  const kept = promisesUnder(protocol, options);
-  const inherited = base.ancestors.flatMap(({ promises, promisesWith }) =>
-    Object.keys(promisesUnder({ ...protocol, promises: promises!, promisesWith: promisesWith! }, options)),
-  );
+  const kept = promisesIn(scenario);
+  const inherited = base.ancestors.flatMap((ancestor) => Object.keys(promisesOfAncestor(scenario, ancestor)));
   const guarantees = [...new Set(inherited)].filter((name) => !(name in kept));
   return guarantees.length === 0 ? [] : [remark("checks.dropped", base.name, { guarantees })];
 }
 
 /** The parts whose `replicated` the user wrote, with "" for the protocol itself. */
 function partsWithCustomReplicated({ scenario: { protocol, expect }, options }: Run): string[] {
-  const isChecked = protocol.promises?.["converged"] || expect.some(({ type }) => type === "converged");
+  const isChecked = usualPromises(protocol)["converged"] || expect.some(({ type }) => type === "converged");
   if (!isChecked || options.host !== undefined || isKnownUntested(protocol, "converged")) return [];
 
   const candidates = [["", protocol] as const, ...comparedParts(protocol)];

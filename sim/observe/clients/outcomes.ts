@@ -6,7 +6,7 @@ import { listOf } from "../../explain/value.ts";
 import type { LiveWorkload, TypedReason } from "../../protocol/live.ts";
 import { architectureOf } from "../../runtime/architecture.ts";
 import { isLevel } from "../../scenario/format/index.ts";
-import { promisesUnder } from "../../scenario/protocol/promises.ts";
+import { promisesIn } from "../../scenario/contract/guarantees.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { typedReason } from "./obstacles.ts";
 import type { Run } from "../../run/run.ts";
@@ -34,10 +34,10 @@ export function observeOutcomes(run: Run): Observer {
 
 /** Undefined if the settings do not allow them, or if the protocol does not say. */
 function whyStaleReadsAreAllowed(scenario: Scenario): Partial<TypedReason> | undefined {
-  const { protocol, protocolName, world } = scenario;
+  const { protocol, protocolName } = scenario;
   if (architectureOf(protocol) !== undefined) return undefined;
 
-  const guarantees = promisesUnder(protocol, world.options ?? {});
+  const guarantees = promisesIn(scenario);
   if (guarantees["linearizable"] === true || guarantees["strictSerializable"] === true) return undefined;
 
   // An operation can have its own consistency level, such as a read at QUORUM.

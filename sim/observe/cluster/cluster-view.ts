@@ -10,6 +10,7 @@ import { fieldsOf } from "../../protocol/parts.ts";
 import type { Quorum } from "../../protocol/observation/quorums.ts";
 import { thrownInWords } from "../../runtime/thrown.ts";
 import type { World } from "../../world/world.ts";
+import { membershipChanges } from "../../scenario/contract/members.ts";
 
 /** `electors`: the nodes that elect a leader, in place of the protocol's quorums. A service's instances are such. */
 export function watchLeaders(leaderships: Leaderships, world: World, electors?: readonly string[]): void {
@@ -64,8 +65,7 @@ export function declaredQuorums(world: World, part: string, leader: number): rea
   const quorumsOf = (isWholeProtocol ? protocol : parts[part])?.quorums;
 
   if (quorumsOf === undefined) {
-    // `copes` declares support for membership changes.
-    const mayChangeMembers = (protocol.copes?.length ?? 0) > 0 || leader >= topology.founders.length;
+    const mayChangeMembers = membershipChanges(protocol).length > 0 || leader >= topology.founders.length;
     if (isWholeProtocol && mayChangeMembers) return [{ voters: world.present.map((node) => world.nameOf(node)) }];
     return [{ voters: initialNodes }];
   }

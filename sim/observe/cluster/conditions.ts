@@ -8,7 +8,7 @@ import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import { withoutMachine } from "../../platform/guard.ts";
 import { unfinishedChanges, type Conditions } from "../../record/conditions.ts";
 import type { RunResult } from "../../result/result.ts";
-import { promisesUnder } from "../../scenario/protocol/promises.ts";
+import { promisesIn } from "../../scenario/contract/guarantees.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import { InSyncWatch } from "./conditions/in-sync.ts";
 import { formerReplicas, heldDeadIn, membersOf } from "./conditions/members.ts";
@@ -71,9 +71,7 @@ function harmIn(conditions: Conditions, { verdict, expectations }: RunResult, { 
     remark("harm.members", unfinished.change, unfinishedChangeClause(unfinished)),
   );
   const count = conditions.heldDead?.nodes.length ?? 0;
-  const isCovered =
-    expectations.some(({ name }) => name === "converged") ||
-    promisesUnder(scenario.protocol, scenario.world.options ?? {})["converged"];
+  const isCovered = expectations.some(({ name }) => name === "converged") || promisesIn(scenario)["converged"];
   return count === 0 || isCovered
     ? changes
     : [remark("harm.members", "converged", heldDeadClause({ count })), ...changes];

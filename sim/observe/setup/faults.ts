@@ -8,7 +8,7 @@ import { ignoredFaults } from "../warnings/ignored.ts";
 import { oppositeBlocks } from "../warnings/opposite-blocks.ts";
 import type { Run } from "../../run/run.ts";
 import { runningOf } from "../judge.ts";
-import { unclaimedFaults } from "../warnings/unclaimed.ts";
+import { exceededAssumptions } from "../warnings/exceeded.ts";
 import { missedFaults, unfiredFaults } from "../warnings/unfired.ts";
 import type { Observer } from "../../run/observer.ts";
 import { TimerPhases } from "../cluster/timer-phases.ts";
@@ -63,7 +63,7 @@ export const observeFaults = (run: Run): Observer => ({
     if (!run.isOver) return missed;
     return [
       ...missed,
-      ...unclaimedFaults(run, result),
+      ...exceededAssumptions(run, result),
       ...ignoredFaults(world, scenario),
       ...oppositeBlocks(run),
       ...unfiredFaults(world.schedules.unstarted, scenario, world.now),

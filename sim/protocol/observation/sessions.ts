@@ -40,3 +40,11 @@ export const givesGuarantees = ({
   writesFollowReads,
 }: Partial<SessionGuarantees>): boolean =>
   [readYourWrites, monotonicReads, monotonicWrites, writesFollowReads].includes(true);
+
+/** The session guarantees that these options turn on, for `promisesWith`. */
+export function sessionLevels(options: { readonly [Level in keyof SessionGuarantees]?: boolean | undefined }): {
+  [level: string]: true;
+} {
+  const levels = Object.keys(sessionGuarantees).filter((level) => options[level as keyof SessionGuarantees]);
+  return Object.fromEntries(levels.map((level) => [level, true]));
+}

@@ -67,13 +67,12 @@ export function mergedGuarantees(base: Guarantees, { promises, promisesWith }: F
 }
 
 function mergedSwarm(base: Swarm, added: Swarm): Swarm {
-  const { plan, guarantees } = added;
+  const { plan } = added;
   const tables = ["options", "workload", "roles", "actions", "assumes"];
   return {
-    ...mergedFields(base, added, tables, ["without", "targets", "exemptions"]),
+    ...mergedFields(base, added, tables, ["without", "targets"]),
     ...(plan && {
       plan: (...given) => mergedFields(base.plan?.(...given) ?? {}, plan(...given), tables, ["without"]),
     }),
-    ...(guarantees && { guarantees: (run) => ({ ...base.guarantees?.(run), ...guarantees(run) }) }),
   };
 }

@@ -2,6 +2,7 @@
 import { drawable } from "../random/kinds.ts";
 import { memberKinds } from "../random/members.ts";
 import type { FaultKind, FieldsShape, FileShape, ShapeOf } from "../reading/shape.ts";
+import { FORMS_OF_FAULTS } from "../contract/features.ts";
 
 /** Kinds that a schedule may be drawn of: all but `heal`, which would end what the others began. */
 export const drawableKinds: readonly string[] = [...Object.keys(drawable), ...Object.keys(memberKinds)];
@@ -30,6 +31,11 @@ export const random: FaultKind = {
         of: { type: "choice", of: drawableKinds },
         summary:
           "The fault kinds to choose from. Default: all that apply, except lostWrite, misdirected, join, leave, upgrade and protocol commands. By default bitrot hits only a minority, and only if the protocol halts on a damaged disk. Crashes never lose the whole disk.",
+      },
+      without: {
+        type: "list",
+        of: { type: "choice", of: [...drawableKinds, ...FORMS_OF_FAULTS] },
+        summary: "The faults to leave out. A hunt of a scenario lists those of the protocol's `swarm.without` here.",
       },
       nodes: { type: "selector", summary: "The nodes that faults may target. A selector such as minority or random is resolved once for the whole schedule. Default: all." },
       atMost: {

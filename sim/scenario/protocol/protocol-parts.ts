@@ -17,7 +17,7 @@ import { wrongInstances } from "./instances.ts";
 import { wrongMetrics } from "./metric-mistakes.ts";
 import { wrongWork } from "./work-mistakes.ts";
 import { operationsOf } from "../workload/operations.ts";
-import { wrongPromises } from "./promise-mistakes.ts";
+import { wrongPromises, removedDeclarations } from "../contract/mistakes.ts";
 import { isRecord } from "../../data/is-record.ts";
 import { invariantMistake } from "./field-checks.ts";
 import { clashesWithBase, prefixedNames, undeclaredEvents } from "./name-clashes.ts";
@@ -49,6 +49,7 @@ export function checkParts(value: unknown): PartsCheck {
   if (cached !== undefined) return cached;
 
   const typeErrors = [...missingOrInvalidFields(value), ...prefixedNames(value)];
+  typeErrors.push(...removedDeclarations(value as unknown as AnyProtocol));
   if (isRecord(value["metrics"])) typeErrors.push(...wrongMetrics(value["metrics"]));
   const unknown = checkUnknownFields(value);
   const inconsistencies = typeErrors.length === 0 ? inconsistenciesOf(value as unknown as AnyProtocol) : [];

@@ -14,6 +14,7 @@ import type { Scene } from "./victims.ts";
 /** What stands under `random`. */
 export interface RandomParams {
   readonly kinds?: readonly (string | undefined)[];
+  readonly without?: readonly (string | undefined)[];
   readonly intensity?: number;
   readonly length?: readonly [number, number];
   readonly phases?: boolean;

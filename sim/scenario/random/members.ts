@@ -3,6 +3,7 @@ import type { AnyProtocol } from "../../protocol.ts";
 import type { Dice } from "./dice.ts";
 import type { DrawableKind } from "./kinds.ts";
 import type { Scene } from "./victims.ts";
+import { membershipChanges } from "../contract/members.ts";
 
 /** A node's group is its name without the number, such as `broker-`. A new node is named after a group. */
 const groupOf = (name: string): string => name.replace(/\d+$/, "");
@@ -30,10 +31,10 @@ export const memberKinds: { readonly [kind: string]: DrawableKind } = {
 export const isForGood = (kind: string): boolean => Object.hasOwn(memberKinds, kind);
 
 /** The additional kinds of faults that a protocol declares support for. */
-export const copedWith = ({ copes = [], versions, twins }: AnyProtocol): readonly string[] => [
-  ...copes,
-  ...(versions === undefined ? [] : ["upgrade"]),
-  ...(twins?.tolerated === undefined ? [] : ["twin"]),
+export const copedWith = (protocol: AnyProtocol): readonly string[] => [
+  ...membershipChanges(protocol),
+  ...(protocol.versions === undefined ? [] : ["upgrade"]),
+  ...(protocol.twins?.tolerated === undefined ? [] : ["twin"]),
 ];
 
 /** Gives new nodes unused names, and keeps a majority of each group from leaving. */

@@ -6,6 +6,7 @@ import type { FaultTimes, ScenarioFile } from "../file.ts";
 import type { Reader } from "../reading/reader.ts";
 import { parseDuration } from "../values/quantities.ts";
 import { progressWithin, quietFor, workloadUntil } from "../workload/workload.ts";
+import { declaredBounds } from "../contract/assumptions.ts";
 
 /** What everything that is drawn keeps within, each end drawn from a range of nanoseconds. */
 export interface Window {
@@ -40,8 +41,8 @@ const usualCalm = (whole: number): number => Math.floor(whole / 5);
 type Period = readonly [fromNs: number, untilNs: number];
 
 /** Faults that follow each other can add up to one outage, so all of them share a period within `swarm.assumes`. */
-export function withinAssumedOutage([fromNs, untilNs]: Period, { swarm }: AnyProtocol, stream: Stream): Period {
-  const outage = swarm?.assumes?.outage;
+export function withinAssumedOutage([fromNs, untilNs]: Period, protocol: AnyProtocol, stream: Stream): Period {
+  const outage = declaredBounds(protocol)?.outage;
   const outageNs = outage === undefined ? Infinity : parseDuration(outage);
   if (untilNs - fromNs <= outageNs) return [fromNs, untilNs];
 

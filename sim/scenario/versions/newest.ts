@@ -5,7 +5,7 @@
  */
 import { isRecord } from "../../data/is-record.ts";
 import { turnsOffGuarantees } from "../protocol/added-guarantees.ts";
-import { nameOf } from "../protocol/promises.ts";
+import { nameOf } from "../contract/guarantees.ts";
 import { InputError } from "../reading/diagnostics.ts";
 import { ScenarioDocument } from "../reading/document.ts";
 import type { Override } from "../reading/overrides.ts";

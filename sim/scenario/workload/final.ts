@@ -15,7 +15,7 @@ import type { FinalConfig } from "../../world/config.ts";
 import { TXN } from "../../world/clients/steps.ts";
 import type { ScenarioFile } from "../file.ts";
 import { operationsOf } from "./operations.ts";
-import { longestTime, promisesUnder } from "../protocol/promises.ts";
+import { longestTime, promisesUnder, usualPromises } from "../contract/guarantees.ts";
 import { formatDuration } from "../values/quantities.ts";
 import type { Reader } from "../reading/reader.ts";
 import { lastEnd } from "../outcome/settling.ts";
@@ -133,7 +133,7 @@ function needsFinalReads(file: ScenarioFile, protocol: AnyProtocol, reader: Read
 
 /** Beside `expect`, the guarantee must hold under the scenario's options. */
 function guaranteesDelivery(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): boolean {
-  if (protocol.promises?.["delivered"] === undefined || !keepsGuarantee(file, "delivered")) return false;
+  if (!usualPromises(protocol)["delivered"] || !keepsGuarantee(file, "delivered")) return false;
 
   // Invalid options must not reach the protocol's `promisesWith`.
   if (reader.at("expect") === undefined || reader.diagnostics.length > 0) return true;

@@ -14,10 +14,13 @@ export class Clock {
   #offset: Nanoseconds;
   /** By how many it is kept from going; it stands still while there are any. */
   #stops = 0;
+  /** The largest error before the last change. Between changes, the error is linear in time. */
+  #largestError: Nanoseconds = 0;
 
   constructor(offset: Nanoseconds, drift: number) {
     this.#offset = offset;
     this.#drift = drift;
+    this.#largestError = Math.abs(offset);
   }
 
   /** What the clock shows at a virtual time. */
@@ -52,8 +55,15 @@ export class Clock {
     this.#stops -= 1;
   }
 
-  jump(by: Nanoseconds): void {
+  /** How far the clock has been from the true time, in either direction. */
+  largestErrorUntil(now: Nanoseconds): Nanoseconds {
+    return Math.max(this.#largestError, Math.abs(this.at(now) - now));
+  }
+
+  jump(by: Nanoseconds, now: Nanoseconds): void {
+    this.#largestError = this.largestErrorUntil(now);
     this.#offset += by;
+    this.#largestError = this.largestErrorUntil(now);
   }
 
   addDrift(now: Nanoseconds, drift: number): void {
@@ -62,6 +72,7 @@ export class Clock {
   }
 
   #rebase(now: Nanoseconds): void {
+    this.#largestError = this.largestErrorUntil(now);
     this.#steadySince = this.steadyAt(now);
     this.#since = now;
   }
@@ -71,6 +82,7 @@ export class Clock {
     copy.#since = this.#since;
     copy.#steadySince = this.#steadySince;
     copy.#stops = this.#stops;
+    copy.#largestError = this.#largestError;
     return copy;
   }
 }

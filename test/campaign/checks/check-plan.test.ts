@@ -13,10 +13,11 @@ import { assertProperty, ms, run } from "../../../sim/index.ts";
 import type { AnyProtocol, Invariant } from "../../../sim/protocol.ts";
 import { isLevel } from "../../../sim/scenario/format/index.ts";
 import { load } from "../../../sim/scenario/load.ts";
-import { promisesUnder } from "../../../sim/scenario/protocol/promises.ts";
+import { promisesUnder } from "../../../sim/scenario/contract/guarantees.ts";
 import { isNightly } from "../../cases.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { folderWith, moduleWith } from "../../cli/hunting.ts";
+import { HOLDS } from "../../checks.ts";
 
 function printed(): () => string {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
@@ -136,7 +137,7 @@ const islands: AnyProtocol = {
 
 test("a property prints and returns a warning about a guarantee that it never checked", async () => {
   const output = printed();
-  const result = await assertProperty(islands, { nodes: 3, duration: "5s", runs: 3 });
+  const result = await assertProperty({ ...islands, invariants: [HOLDS] }, { nodes: 3, duration: "5s", runs: 3 });
   expect(result.warnings).toContainEqual(expect.stringContaining("`converged` was never checked"));
   expect(result.checked).toEqual({ invariants: 3 });
   expect(output()).toMatch(/`converged` was never checked, .*raise `duration`/);
@@ -188,7 +189,7 @@ test.each([
     ...islands,
     model: "kv",
     onRequest: { write: (_, request, ctx) => void (request.key !== "k1" && ctx.reply(request, { type: "ok" })) },
-    ...(down !== undefined && { swarm: { tolerates: () => ({ down }) } }),
+    ...(down !== undefined && { staysLive: ({ available }) => available.length >= 5 - down }),
   };
   const workload = { rate: "50/s", keys: { count: 8 }, timeout: "1s" };
   const result = run({
@@ -213,7 +214,6 @@ function progressOverManyKeys(isDropped: (key: string, requests: number) => bool
       write: (state, request, ctx) =>
         void (isDropped(request.key, state.requests++) || ctx.reply(request, { type: "ok" })),
     },
-    swarm: { tolerates: () => ({ down: 0 }) },
   };
   const usual = { rate: "50/s", keys: { count: 1000 }, timeout: "1s", retry: false };
   const scenario = { version: 1, protocol, seed, nodes: 1, duration: "60s", workload: { ...usual, ...workload } };
@@ -269,15 +269,18 @@ test.each<[string, Partial<AnyProtocol>]>([
   ],
 ])("a property prints a gap: %s", async (text, parts) => {
   const output = printed();
-  await assertProperty({ ...islands, promises: {}, ...parts }, { nodes: 2, search: "basic", runs: 1 });
+  await assertProperty(
+    { ...islands, promises: {}, invariants: [HOLDS], ...parts },
+    { nodes: 2, search: "basic", runs: 1 },
+  );
   expect(output()).toContain(text);
 });
 
-test("a sweep names a guarantee of `swarm`, and an exception despite an expected violation", async () => {
+test("a sweep names a guarantee of `promisesWith`, and an exception despite an expected violation", async () => {
   const cwd = folderWith({
     "base.js": moduleWith('if (ctx.self === "n2") throw new Error("no");'),
     "mine.js": `import base from "./base.js";
-export default { ...base, swarm: { guarantees: () => ({ "writes.lost": "== 0" }) } };`,
+export default { ...base, promisesWith: () => ({ "writes.lost": "== 0" }) };`,
     "s.yaml": `version: 1
 protocol: ./mine.js
 duration: 1s

@@ -3,6 +3,9 @@ import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { guaranteesOf } from "../../../sim/campaign/checks/plan.ts";
 import { run } from "../../../sim/index.ts";
+import { excuseFor } from "../../../sim/scenario/contract/guarantees.ts";
+import { setupOf } from "../../../sim/scenario/contract/setup.ts";
+import { loadFor } from "../../../sim/scenario/load.ts";
 
 function liveness(protocol: string, settings: object): string {
   const names = Object.keys(guaranteesOf(protocols[protocol]!, { version: 1, protocol, ...settings } as never));
@@ -46,20 +49,6 @@ test("losses on busy ordered links depose no leader", () => {
   expect(Math.max(...changes)).toBeLessThanOrEqual(2);
 });
 
-test.each<[object, string]>([
-  [{}, "progress converged"],
-  [{ network: { fifo: true, latency: "1ms..10ms" }, faults: [flaky] }, "progress converged"],
-  [{ network: { loss: "3%" } }, "progress"],
-  [{ network: { fifo: true, latency: "exponential(50ms)" } }, "progress"],
-  [{ faults: [crash, leave("0s", "server-1")] }, "progress converged"],
-  [{ faults: [crash, leave("100ms", "controller-1")] }, "progress converged"],
-  [{ faults: [leave("100ms", "server-1")] }, "progress converged"],
-  [{ faults: [crash, leave("100ms", "server-1")] }, ""],
-  [{ roles: { controller: 3, server: 2 }, faults: [leave("0s", "server-1")] }, "progress"],
-])("a hunt of the chain with %j checks: %s", (settings, checked) => {
-  expect(liveness("chain", { roles: { controller: 3, server: 3 }, ...settings })).toBe(checked);
-});
-
 test.each([
   ["0s", "pass"],
   ["100ms", "fail"],
@@ -76,15 +65,27 @@ test.each([
   expect(run(scenario as never).verdict).toBe(verdict);
 });
 
-test.each<[object, string]>([
-  [{}, "converged"],
-  [{ faults: [flaky] }, "converged"],
-  [{ network: { loss: "0%" } }, "converged"],
-  [{ network: { loss: "1%" } }, ""],
-  [{ faults: [leave("1s", "n1")] }, "converged"],
-  [{ nodes: 2, faults: [leave("1s", "n1")] }, ""],
-  [{ faults: [leave("50ms", "n1")] }, "converged"],
-  [{ nodes: 2, faults: [leave("50ms", "n1")] }, ""],
-])("a hunt of SWIM with %j checks: %s", (settings, checked) => {
-  expect(liveness("gossip-swim", { nodes: 3, ...settings })).toBe(checked);
+test("a chain that has lost its last caught-up server does not guarantee progress", () => {
+  const { notAsked } = run({
+    version: 1,
+    protocol: "chain",
+    roles: { controller: 3, server: 3 },
+    duration: "12s",
+    workload: { clients: 1, rate: "5/s" },
+    faults: [crash, leave("100ms", "server-1")],
+  } as never);
+  expect(notAsked).toContainEqual(expect.objectContaining({ name: "progress", kind: "tolerance" }));
+});
+
+test.each<[string, object, boolean]>([
+  ["chain", { network: { fifo: true, latency: "1ms..10ms" }, faults: [flaky] }, false],
+  ["chain", { network: { loss: "3%" } }, true],
+  ["chain", { network: { fifo: true, latency: "exponential(50ms)" } }, true],
+  ["gossip-swim", { faults: [flaky] }, false],
+  ["gossip-swim", { network: { loss: "0%" } }, false],
+  ["gossip-swim", { network: { loss: "1%" } }, true],
+])("whether a divergence of %s with %j is excused: %s", (name, settings, isExcused) => {
+  const { protocol, world } = loadFor(protocols[name]!, JSON.stringify({ protocol: name, ...settings }));
+  const record = () => ({ network: world.network }) as never;
+  expect(excuseFor(protocol, world.options, setupOf(world), "converged", record) !== undefined).toBe(isExcused);
 });

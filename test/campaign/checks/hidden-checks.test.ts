@@ -4,6 +4,7 @@ import { verify } from "../../../sim/verify.ts";
 import { isNightly } from "../../cases.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { folderWith } from "../../cli/hunting.ts";
+import { INVARIANT_THAT_HOLDS } from "../../checks.ts";
 
 /** Every read returns a value that no client wrote. */
 const moduleOf = (body: string): string => `import { defineSystem } from "splitbrain";
@@ -14,6 +15,7 @@ const wrong = {
   events: { won: "Never emitted." },
   boot: () => ({ writes: 0 }),
   inspect: (state) => ({ ...state }),
+  ${INVARIANT_THAT_HOLDS}
   onMessage: {},
   onRequest: {
     read: (state, request, ctx) => ctx.reply(request, { type: "ok", value: -7 }),
@@ -47,7 +49,6 @@ const CASES: [string, boolean, string, string?][] = [
     "{ ...wrong, promisesWith: ({ fast }) => (fast ? {} : { linearizable: true }) }",
     "options: { fast: true }",
   ],
-  ["linearizable", true, "{ ...wrong, swarm: { guarantees: () => ({ linearizable: true }) } }"],
   ["store/linearizable", false, systemOf(LINEARIZABLE)],
 ];
 

@@ -91,9 +91,9 @@ const CASES: [RegExp, string, string[]?][] = [
     ["s.yaml", "--verbose"],
   ],
   [
-    /Partly checked: skipped evictions.count in \d runs? with longFaults, because `swarm.guarantees`/,
-    '{ ...detector, swarm: { guarantees: (run) => (run.faultsEndMs > 20_000 ? { "evictions.count": undefined } : {}) } }',
-    ["./p.js", "--long-faults"],
+    /Partly checked: skipped evictions.count in \d runs?, because it is not guaranteed with these faults/,
+    '{ ...detector, promisesWith: (_, { uses }) => (uses("crash") ? { "evictions.count": false } : {}) }',
+    ["./p.js", "--no-long-faults"],
   ],
   [/Partly checked: skipped evictions.count in the walks/, "detector", ["./p.js", "--seed", "32", "--no-long-faults"]],
 ];

@@ -53,7 +53,8 @@ const echo = (capacity: number, swarm: Swarm = {}) =>
         if (++state.answered <= capacity) ctx.reply(request, { type: "ok", value: request.value });
       },
     },
-    swarm: { nodes: [3], tolerates: () => ({ down: 1 }), ...swarm },
+    staysLive: ({ available }) => available.length >= 2,
+    swarm: { nodes: [3], tolerates: () => ({}), ...swarm },
   });
 
 function hunted(protocol: AnyProtocol, seed: number) {
@@ -85,6 +86,6 @@ test("a sustained load finds a late stall, and the failure leads back to that ru
 });
 
 test("broken links need a number of faulty nodes", () => {
-  const protocol = echo(1, { tolerates: undefined, toleratesBrokenLinks: () => true });
-  expect(swarmProblem(protocol)).toContain("needs `swarm.tolerates`");
+  const protocol = { name: "echo", swarm: { toleratesBrokenLinks: () => true } } as never;
+  expect(swarmProblem(protocol)).toContain("needs `staysLive`");
 });

@@ -7,7 +7,7 @@ import { protocols } from "../../../protocols/index.ts";
 import type { HuntResult } from "../../../sim/app/hunt/result.ts";
 import { aimedCluster } from "../../../sim/campaign/aim/cluster.ts";
 import { aimedTurn } from "../../../sim/campaign/search/aimed.ts";
-import { featuresNeededBy } from "../../../sim/campaign/swarm/allowance.ts";
+import { featuresNeededBy } from "../../../sim/scenario/contract/features.ts";
 import { generationOf, swarmPlan } from "../../../sim/campaign/swarm/plan.ts";
 import { Stream } from "../../../sim/kernel/stream.ts";
 import { loadFor } from "../../../sim/scenario/load.ts";

@@ -7,6 +7,7 @@ import { swarmPlan, swarmScenario } from "../../../sim/campaign/swarm/plan.ts";
 import { effectOf } from "../../../sim/campaign/tally/gaps.ts";
 import { assertProperty, defineProtocol, seconds, type Request } from "../../../sim/index.ts";
 import { emptyFolder } from "../../cli/cli.ts";
+import { HOLDS } from "../../checks.ts";
 
 vi.spyOn(console, "warn").mockImplementation(() => undefined);
 
@@ -53,8 +54,7 @@ const withLiveness = Object.keys(protocols).filter((name) =>
 test.each(withLiveness)("at least half of %s's first 100 scenarios check each liveness guarantee", (name) => {
   const plan = swarmPlan(name, protocols);
   const skipped = Array.from({ length: 100 }, (_, index) => {
-    // A hunt repeats a run whose commands may remove nodes, and then makes the checks.
-    const { generated } = swarmScenario(plan, { index, seed: index + 1 }, protocols, false, { observesRemovals: true });
+    const { generated } = swarmScenario(plan, { index, seed: index + 1 }, protocols);
     return generated!.gaps.filter((gap) => effectOf(gap) === "dropped").map((gap) => gap.name);
   }).flat();
 
@@ -73,6 +73,7 @@ type Forward = { type: "Forward" | "Stored"; id: number };
 /** Each node forwards its requests to n1, and resends them after 30 s. */
 const producer = defineProtocol<{ waiting: readonly Request[]; id: number }, Forward, "resend">({
   name: "producer",
+  invariants: [HOLDS],
   model: "echo",
   boot: () => ({ waiting: [], id: 0 }),
   onRequest: {

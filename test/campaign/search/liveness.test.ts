@@ -4,19 +4,18 @@ import { protocols } from "../../../protocols/index.ts";
 import { scenarios } from "../../../sim/campaign/arbitraries/scenarios.ts";
 import { runJob, scenarioOf } from "../../../sim/campaign/jobs/run-job.ts";
 import { swarmProblem } from "../../../sim/campaign/swarm/declaration.ts";
-import { featuresOf } from "../../../sim/campaign/swarm/features.ts";
-import { guaranteesOf } from "../../../sim/campaign/checks/plan.ts";
+import { featuresOf } from "../../../sim/scenario/contract/features.ts";
 import { livenessRunOf } from "../../../sim/campaign/swarm/liveness/runs.ts";
 import { swarmPlan } from "../../../sim/campaign/swarm/plan.ts";
 import { untestedBy, usageOf } from "../../../sim/campaign/swarm/untested.ts";
 import { run } from "../../../sim/index.ts";
-import { ms, withMutant } from "../../../sim/protocol.ts";
+import { ms, withMajority, withMutant } from "../../../sim/protocol.ts";
 import { slow } from "../../cases.ts";
 
 const tolerant = Object.keys(protocols).filter((name) => protocols[name]!.swarm?.tolerates !== undefined);
 
 /** Replies at once, unless `needsFirst` is set and the first node has fallen silent. */
-function echo(needsFirst: boolean, swarm: object): any {
+function echo(needsFirst: boolean, swarm: object, fields = {}): any {
   const reply = (state: any, request: any, ctx: any) => {
     if (!needsFirst || ctx.self === ctx.nodes[0] || state.silence < 5) ctx.reply(request, { type: "ok", value: null });
   };
@@ -34,10 +33,11 @@ function echo(needsFirst: boolean, swarm: object): any {
     onRequest: { read: reply },
     promises: { progress: { within: "2s" } },
     swarm: { nodes: [3], without: ["overload"], ...swarm },
+    ...fields,
   };
 }
 
-const oneDown = { tolerates: () => ({ down: 1 }) };
+const oneDown = { staysLive: withMajority };
 
 /** Runs only the seeds that test the liveness of a protocol with the declaration. */
 function firstFailure(protocol: any, seeds: number, condition?: string): string | undefined {
@@ -53,21 +53,22 @@ function firstFailure(protocol: any, seeds: number, condition?: string): string 
 }
 
 it("a hunt finds a single point of failure, if the protocol claims to tolerate it", () => {
-  const found = [echo(true, oneDown), echo(false, oneDown), echo(true, {})].map((one) => firstFailure(one, 45));
+  const found = [echo(true, {}, oneDown), echo(false, {}, oneDown), echo(true, {})].map((one) => firstFailure(one, 45));
   expect(found).toEqual(["progress", undefined, undefined]);
 });
 
-it("the report suggests the declaration, and counts exempt runs", () => {
-  const protocol = echo(false, { exemptions: [{ skips: ["progress"], because: "it is slow", when: () => true }] });
+it("a claim is tested with clients that never retry, too", () => {
+  const found = [true, false].map((needsFirst) =>
+    firstFailure(echo(needsFirst, { without: ["retries"] }, oneDown), 45),
+  );
+  expect(found).toEqual(["progress", undefined]);
+});
+
+it("the report suggests the declaration", () => {
+  const protocol = echo(false, {});
   const plan = swarmPlan("echo", { echo: protocol });
-  const scenario = scenarioOf(plan, { index: 0, seed: 1 }, { echo: protocol });
-  const covered = Object.fromEntries(usageOf(scenario).map((line) => [line, 2]));
-  const rows = untestedBy(plan, protocol, { covered, checked: { progress: 1 }, faults: {}, runs: 3 } as never);
-  expect(rows.slice(-2).map(({ detail }) => detail)).toEqual([
-    expect.stringContaining("declare `swarm.tolerates`"),
-    "progress in 2 runs, because it is slow",
-  ]);
-  expect(guaranteesOf(protocol, {})).toEqual({});
+  const rows = untestedBy(plan, protocol, { covered: {}, checked: { progress: 1 }, faults: {}, runs: 3 } as never);
+  expect(rows.at(-1)?.detail).toContain("declare `staysLive`");
 });
 
 it("the report counts the runs whose options were changed for slow links", () => {
@@ -107,19 +108,20 @@ expect: { converged: { within: 4s } }`;
 
 it("wrong declarations are errors", () => {
   expect(swarmProblem(echo(false, { tolerates: 1 }))).toContain("must be a function");
-  expect(swarmProblem(echo(false, { exemptions: [{ skips: "progress" }] }))).toContain("must be a list such as");
-  for (const wrong of [1, { down: 3 }, { down: 0.5 }, undefined])
-    expect(firstFailure(echo(false, { tolerates: () => wrong }), 7)).toContain("`swarm.tolerates` returned");
+  expect(swarmProblem(echo(false, { tolerates: () => ({ down: 1 }) }))).toContain("write staysLive");
+  for (const wrong of [1, { unreachable: 0.5 }, { unreachble: 1 }, undefined]) {
+    expect(swarmProblem(echo(false, { tolerates: () => wrong }))).toContain("`swarm.tolerates` returned");
+  }
 });
 
 it("scenarios() leaves nodes down only on request", () => {
   const outages = (options: object): boolean[] =>
     fc
-      .sample(scenarios(echo(false, oneDown), options), { seed: 1, numRuns: 12 })
+      .sample(scenarios(echo(false, {}, oneDown), options), { seed: 1, numRuns: 12 })
       .map((one) => featuresOf(one as never).has("permanentOutage"));
   expect(outages({})).not.toContain(true);
   expect(outages({ tolerated: true })).not.toContain(false);
-  expect(() => scenarios(echo(false, {}), { tolerated: true })).toThrow("does not declare");
+  expect(() => scenarios(echo(false, {}), { tolerated: true })).toThrow("needs a `staysLive`");
   expect(() => outages({ tolerated: true, duration: "5s" })).toThrow("cannot be used");
 });
 

@@ -17,10 +17,12 @@ import { Dice } from "../../../sim/scenario/random/dice.ts";
 import { cases, dated, slow, slowCases } from "../../cases.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { folderWith, huntJson } from "../../cli/hunting.ts";
+import { INVARIANT_THAT_HOLDS } from "../../checks.ts";
 
 /** A peer that is silent for 30 s is forgotten, and its next heartbeat then throws. */
 const ROSTER = `export default {
   name: "roster",
+  ${INVARIANT_THAT_HOLDS}
   boot: ({ peers }) => ({ beats: Object.fromEntries(peers.map((peer) => [peer, { count: 0 }])) }),
   onStart: (_, ctx) => ctx.setTimer("beat", 2e8),
   onRequest: {},

@@ -13,7 +13,7 @@ import { hasOwnTiming, keepsRatios } from "../../../sim/campaign/timing/duration
 import { assertProperty, ms, run } from "../../../sim/index.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
 import { isChecksum } from "../../../sim/run/lean.ts";
-import { promisesUnder } from "../../../sim/scenario/protocol/promises.ts";
+import { promisesUnder } from "../../../sim/scenario/contract/guarantees.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { folderWith } from "../../cli/hunting.ts";
 

@@ -8,6 +8,7 @@ import { scaledTogether } from "../../../sim/campaign/timing/affordable.ts";
 import { assertProperty, ms, scenarios, withMutant } from "../../../sim/index.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
 import { emptyFolder } from "../../cli/cli.ts";
+import { HOLDS } from "../../checks.ts";
 
 beforeEach(() => {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
@@ -21,7 +22,8 @@ const duration = (ns: number) => ({ type: "duration", default: ns }) as const;
 const sealing = (swarm: object): AnyProtocol => ({
   name: "sealing",
   promises: { progress: { within: "4s" } },
-  swarm: { nodes: [3], tolerates: () => ({ down: 1 }), ...swarm },
+  staysLive: ({ available }) => available.length >= 2,
+  swarm: { nodes: [3], tolerates: () => ({}), ...swarm },
   boot: () => ({ isSealed: false, silent: {} }),
   durable: ["isSealed"],
   commands: { seal: {} },
@@ -153,7 +155,7 @@ test("the checks that follow a quick run's commands have their full deadlines", 
 
 test("a budget adds walks, and is checked", async () => {
   let calls = 0;
-  const counting = { ...sealing({}), promises: {}, invariants: [] };
+  const counting = { ...sealing({}), promises: {}, invariants: [HOLDS] };
   const { beat } = counting.onTimer!;
   counting.onTimer = { ...counting.onTimer, beat: (...given) => ((calls += 1), beat!(...given)) };
   const callsWith = async (walks: true | { steps: number }) => {

@@ -15,6 +15,7 @@ import { isChecksum } from "../../../sim/run/lean.ts";
 import { dated, slow } from "../../cases.ts";
 import { emptyFolder, splitbrain } from "../../cli/cli.ts";
 import { folderWith } from "../../cli/hunting.ts";
+import { HOLDS } from "../../checks.ts";
 
 const FIRST_SEEDS = [1, 501, 7_346];
 const BASIC = ["flaky", "duplicate", "crash", "partition"];
@@ -22,6 +23,7 @@ const BASIC = ["flaky", "duplicate", "crash", "partition"];
 /** Each node numbers its beats durably. With `isFragile`, a second copy of one throws. */
 const beats = (swarm: Swarm = {}, isFragile = false): AnyProtocol => ({
   name: "beats",
+  invariants: [HOLDS],
   boot: () => ({ sent: 0, last: {} }),
   durable: ["sent"],
   onStart: (_, ctx) => ctx.setTimer("beat", ms(300)),
@@ -111,7 +113,7 @@ test("a property prints the faults that it never tried, and keeps them out of it
   const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());
   const options = { runs: 1, nodes: 3, mostFaults: 1, faults: ["crash", "partition"] };
-  expect((await assertProperty(beats(), options)).warnings).toEqual([expect.stringMatching(/^no invariant or/)]);
+  expect((await assertProperty(beats(), options)).warnings).toEqual([]);
   expect(warn).toHaveBeenCalledWith(expect.stringMatching(/Never tried in 1 run: (crashes|partitions),.* clock skew/));
 });
 

@@ -172,9 +172,9 @@ describe("generated scenarios", () => {
       nodes: [2],
       options: { batch: [5, 6], idleAfter: [] },
       without: ["crash", "retries"],
-      guarantees: ({ options }: any) => (options.batch === 5 ? { linearizable: undefined } : {}),
     };
-    for (const { nodes, options, workload, faults = [], expect: checked } of generated({ ...store, swarm }, 30)) {
+    const declared = { ...store, swarm, promisesWith: ({ batch }: any) => ({ linearizable: batch !== 5 }) };
+    for (const { nodes, options, workload, faults = [], expect: checked } of generated(declared, 30)) {
       expect([nodes, options.idleAfter, workload.retry]).toEqual([2, undefined, false]);
       expect(faults.filter((fault: any) => "crash" in fault)).toEqual([]);
       expect([options.batch, checked.linearizable]).toEqual(options.batch === 5 ? [5, undefined] : [6, true]);

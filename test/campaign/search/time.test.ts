@@ -80,9 +80,10 @@ test("the usual runs keep to the bounds too", () => {
   expect(Math.max(...extents.map(({ outageMs }) => outageMs))).toBeLessThanOrEqual(400);
   expect(Math.max(...extents.map(({ outageMs }) => outageMs))).toBeGreaterThan(300);
 
-  // Only a final power loss comes after the other faults.
+  const staysDown = (fault: object) => !("for" in fault) && ["crash", "pause", "isolate"].some((kind) => kind in fault);
+  // Only a final power loss, and the nodes that stay down, come after the other faults.
   for (const { faults = [] } of scenarios) {
-    const timed = faults.filter((fault) => "at" in fault && fault["crash"] !== "all");
+    const timed = faults.filter((fault) => "at" in fault && fault["crash"] !== "all" && !staysDown(fault));
     const firstMs = Math.min(...timed.map(({ at }) => millisecondsOf(at)!));
     expect(faultsEndMs({ faults: timed }) - firstMs).toBeLessThanOrEqual(400);
   }

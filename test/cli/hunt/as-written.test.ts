@@ -6,6 +6,7 @@ import { formatJunit } from "../../../sim/cli/hunt/junit.ts";
 import { splitbrain } from "../cli.ts";
 import { folderWith, huntJson, moduleWith } from "../hunting.ts";
 import { slow } from "../../cases.ts";
+import { INVARIANT_THAT_HOLDS } from "../../checks.ts";
 
 const METRICS = 'metrics: { duplicates: { event: "duplicate", harm: true, summary: "Duplicates." } },';
 const ALWAYS = 'ctx.emit("duplicate");';
@@ -84,7 +85,7 @@ test("a hang in the scenario as written alone leaves a file that repeats it, and
   // Only a node that never restarts gets through 29 ticks in time.
   const timers = `onStart(state, ctx) { ctx.setTimer("tick", 1e8); },
     onTimer: { tick(state, ctx) { state.ticks = (state.ticks ?? 0) + 1; ctx.setTimer("tick", state.ticks < 29 ? 1e8 : 0); } },`;
-  const cwd = folder("", "invariants: true", timers);
+  const cwd = folder("", "invariants: true", timers + INVARIANT_THAT_HOLDS);
   const { code, result } = await huntJson(["s.yaml", "--runs", "1", "--run-events", "2000"], cwd);
   expect([code, result.withoutVerdict]).toMatchObject([0, [{ kind: "endless", isAsWritten: true }]]);
   const { scenario = "", flags = [] } = result.withoutVerdict[0]!;

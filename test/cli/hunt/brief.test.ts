@@ -2,13 +2,12 @@ import { expect, it } from "vitest";
 import { splitbrain } from "../cli.ts";
 import { folderWith, moduleWith } from "../hunting.ts";
 
-it("a passing hunt of a module that declares no checks says so, and names its unreached conditions", async () => {
+it("a hunt of a module that declares no checks is unknown, and names its unreached conditions", async () => {
   const cwd = folderWith({ "mine.js": moduleWith("", 'sometimes: { evicted: "An entry is evicted." },') });
   const { code, stdout } = await splitbrain(["hunt", "./mine.js", "--runs", "6", "--workers", "1"], { cwd });
   const text = stdout.replace(/\s+/g, " ");
-  expect(code).toBe(0);
-  expect(text).toContain("warning: no invariant or guarantee was checked");
-  expect(text).toContain("Checked: only that no handler throws.");
+  expect(code).toBe(3);
+  expect(text).toContain("No invariant or guarantee was checked");
   expect(text).toContain("undeclared guarantees (consistency, progress); unreached condition (evicted)");
 });
 
@@ -22,5 +21,5 @@ it("a hunt counts the warnings of its runs, and checks progress after a clock ju
   const { stdout } = await splitbrain(["hunt", "s.yaml", "--runs", "2", "--workers", "1"], { cwd });
   const text = stdout.replace(/\s+/g, " ");
   expect(text).toContain("warning: in 2 runs (first with seed 1), the fault `crash` never started");
-  expect(text).toContain("Checked: invariants, linearizable, progress.");
+  expect(text).toContain("Checked: invariants, linearizable, progress, converged.");
 });

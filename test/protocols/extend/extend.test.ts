@@ -3,7 +3,7 @@ import { watchRules } from "../../../sim/campaign/audit/rules.ts";
 import { combine, defineInvariant, defineProtocol, explore, extend, ms } from "../../../sim/index.ts";
 import { protocols, run, withMutant, type AnyProtocol, type MessageOf, type StateOf } from "../../../sim/index.ts";
 import { withInheritance } from "../../../sim/protocol/variants/inheritance.ts";
-import { promisesUnder } from "../../../sim/scenario/protocol/promises.ts";
+import { promisesUnder } from "../../../sim/scenario/contract/guarantees.ts";
 import type { BundledTypes } from "../../../protocols/types.ts";
 
 const runOf = (protocol: AnyProtocol, more: object = {}) =>

@@ -12,7 +12,7 @@ import { implies } from "../../../sim/check/lattice.ts";
 import type { Verdict } from "../../../sim/check/verdict.ts";
 import type { InterimChecks } from "../../../sim/observe/checks/rules/interim.ts";
 import { judgeVerdict } from "../../../sim/scenario/outcome/expectations.ts";
-import { guaranteedChecks } from "../../../sim/scenario/protocol/promises.ts";
+import { guaranteedChecksIn, declaresGuarantees } from "../../../sim/scenario/contract/guarantees.ts";
 import { InputError } from "../../../sim/scenario/reading/diagnostics.ts";
 import type { Scenario } from "../../../sim/scenario/scenario.ts";
 import type { CheckView, Guarantee } from "../wire.ts";
@@ -48,7 +48,7 @@ export function levelsOf(sides: readonly Prepared[]): string[][] {
 }
 
 const promisedLevels = (scenario: Scenario): string[] =>
-  guaranteedChecks(scenario).flatMap((check) => (check.type === "consistency" && check.holds ? check.level : []));
+  guaranteedChecksIn(scenario).flatMap((check) => (check.type === "consistency" && check.holds ? check.level : []));
 
 /** Whether a scenario for this side may expect the level. */
 function acceptsLevel({ parseWith }: Prepared, level: string): boolean {
@@ -67,7 +67,7 @@ function acceptsLevel({ parseWith }: Prepared, level: string): boolean {
  */
 function guaranteeOf(level: string, scenario: Scenario): Guarantee {
   const { protocol, mutant } = scenario;
-  if ((protocol.promises ?? protocol.promisesWith) === undefined) return "undeclared";
+  if (!declaresGuarantees(protocol)) return "undeclared";
   if (!promisedLevels(scenario).some((name) => implies(name, level))) return "none";
   const holdsWithOptions = mutant !== undefined || guaranteedLevels(scenario).some((name) => implies(name, level));
   return holdsWithOptions ? "given" : "weakened";

@@ -30,6 +30,7 @@ import * as patterns from "./patterns.ts";
 import type { Stage } from "./patterns.ts";
 import { twinItems } from "./twins.ts";
 import type { RunKind } from "../run-kinds.ts";
+import { excludes, unlessExcluded } from "../../../scenario/contract/assumptions.ts";
 
 /** How many of the commands, actions and membership changes a run uses. */
 const ACTIONS = factor("actions", ["none", "none", "some", "some", "some"]);
@@ -86,7 +87,7 @@ export function actionItems(
     ? { ...stage, from: Math.min(until - SHORTEST_WINDOW, Math.floor(from + LATE * (until - from))) }
     : stage;
 
-  // Progress is checked after a `leave` only if no fault came before it, so half of them come at the very start.
+  // After earlier faults, the node that leaves may have the only current data. So half of them come at the very start.
   const stageFor = (name: string): Stage =>
     name === "leave" && dice.chance(0.5) ? { ...stage, from: 0, until: from + 2 * patterns.SHORTEST } : actionStage;
   const maxRepeatsOf = (name: string): number =>
@@ -101,12 +102,15 @@ export function actionItems(
     });
   if (actions.includes("twin") && swarm.actions?.["twin"] === undefined) generated.push(...twinItems(context, stage));
 
-  const declared = actions.flatMap(
-    (name) =>
-      callDeclared(`actions.${name}`, () =>
-        swarm.actions?.[name]?.({ options, nodes, faultsEndMs: window.untilMs }, random),
-      ) ?? [],
-  );
+  const declared = actions.flatMap((name) => {
+    const action = swarm.actions?.[name];
+    if (!action) return [];
+    const setup = { options, nodes, faultsEndMs: window.untilMs };
+    return unlessExcluded(
+      context,
+      callDeclared(`actions.${name}`, () => action(setup, random)),
+    );
+  });
 
   // Makes the generated joins and leaves consistent with each other, and with the names that other joins use.
   const reservedNodes = [...declared, ...(stated.faults ?? [])].flatMap(
@@ -123,7 +127,7 @@ export function actionItems(
 export const freeCommands = (protocol: AnyProtocol): string[] =>
   actionsOf(protocol, {}).filter(
     (name) =>
-      name in commandsOf(protocol) && !protocol.swarm?.actions?.[name] && !protocol.swarm?.without?.includes(name),
+      name in commandsOf(protocol) && protocol.swarm?.actions?.[name] === undefined && !excludes(protocol, name),
   );
 
 /** The commands of a focused run, or of one cluster's walks. */

@@ -7,11 +7,10 @@ import { isProgram } from "../../../runtime/program.ts";
 import { commandsOf, nodesByPart } from "../../../scenario/random/item.ts";
 import { drawable } from "../../../scenario/random/kinds.ts";
 import type { Scene } from "../../../scenario/random/victims.ts";
-import { featuresNeededBy } from "../allowance.ts";
-import { boundsClockError } from "../assumptions.ts";
+import { boundsClockError } from "../../../scenario/contract/assumptions.ts";
 import type { RunContext } from "../context.ts";
 import { clientCount, type Fields, type SwarmData } from "../data.ts";
-import { featuresOfFault } from "../features.ts";
+import { featuresOfFault, featuresNeededBy } from "../../../scenario/contract/features.ts";
 import type { Stage } from "./patterns.ts";
 
 /** `actions` has the names of the commands and membership changes that the run uses. */

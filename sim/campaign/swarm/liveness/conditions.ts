@@ -8,7 +8,7 @@ import { durationsOf } from "../timescale.ts";
 import { WARM_UP } from "../outline.ts";
 import { rateOf } from "../workload/pace.ts";
 import { isLoaded } from "./runs.ts";
-import { toleranceOf } from "./tolerance.ts";
+import { toleranceOf } from "../../../scenario/contract/sufficiency.ts";
 
 const REGIONS = ["eu", "us", "ap"];
 /** The choices for the one-way latency between two regions, in timescales. */

@@ -2,7 +2,7 @@
  * Generates faults that never end, for a "degraded" liveness run, which checks that the remaining nodes still make
  * progress. In a five-node Raft cluster, for example, two nodes crash for good, one after the other.
  *
- * `swarm.tolerates` says how many nodes may go `down`, and how many more may be `unreachable` for the clients.
+ * `staysLive` says which nodes may go down, and `swarm.tolerates` how many more may be `unreachable` for the clients.
  * Around each failure there may be a temporary fault or a command, to disturb the failover.
  *
  * A timescale is about how long the protocol takes to react to a fault. `allows` says whether this run may use a
@@ -13,9 +13,11 @@ import type { FaultWindow, RunContext } from "../context.ts";
 import { clientCount, isFields, time, type Fields, type SwarmData } from "../data.ts";
 import { sampleCommands } from "../faults/actions.ts";
 import { stageOf } from "../faults/stage.ts";
-import { featuresOfFault, OUTAGES } from "../features.ts";
+import { featuresOfFault, OUTAGES } from "../../../scenario/contract/features.ts";
 import { brokenLinks } from "./broken-links.ts";
-import { harmlessCommands, toleranceOf } from "./tolerance.ts";
+import { harmlessCommands, spareNodes, sufficienciesAtBoot } from "./tolerance.ts";
+import { toleranceOf } from "../../../scenario/contract/sufficiency.ts";
+import { excludes, assumedBounds } from "../../../scenario/contract/assumptions.ts";
 
 /** The share of the failures that hit the leader, and not a random node. */
 const LEADER_SHARE = 0.6;
@@ -42,22 +44,27 @@ export function withRotatingClients({ liveness, stated, exact = [] }: RunContext
 
 /** The items to add to `faults`, or none if the run is not degraded. `data` has the run's temporary faults. */
 export function permanentFaults(context: RunContext, data: SwarmData, window: FaultWindow, dice: Dice): Fields[] {
-  const { protocol, profile, swarm, stated, timescaleMs, allows } = context;
+  const { protocol, profile, stated, timescaleMs, allows } = context;
   if (context.liveness?.isDegraded !== true) return [];
 
-  const { down, unreachable } = toleranceOf(protocol, context);
+  const { unreachable } = toleranceOf(protocol, context);
+  const sufficiencies = sufficienciesAtBoot(protocol, data);
   // The ways to go down. "crash" is repeated to make it more likely. If the user wrote an `expect`, only crashes
   // are used, because a `converged` in it would fail with a paused or isolated node.
-  const kinds = ["crash", "crash", ...("expect" in stated ? [] : OUTAGES)].filter(
-    (kind) => !swarm.without?.includes(kind),
-  );
+  const kinds = ["crash", "crash", ...("expect" in stated ? [] : OUTAGES)].filter((kind) => !excludes(protocol, kind));
 
   // A `heal` among the temporary faults would also end a permanent fault that began before it.
   const isEarly = dice.chance(EARLY_SHARE) && data.faults?.some((item) => "heal" in item) !== true;
   let atMs = isEarly ? 0 : window.untilMs + (window.restMs ?? 0) + 1;
   // In this variant of the run, links fail permanently.
-  if (context.additional === "brokenLinks") return brokenLinks(context, down, atMs, dice);
-  const nodes = dice.shuffle(context.nodes);
+  if (context.additional === "brokenLinks") {
+    return brokenLinks(context, spareNodes(sufficiencies, context.nodes, dice).length, atMs, dice);
+  }
+
+  const order = dice.shuffle(context.nodes);
+  const spare = spareNodes(sufficiencies, order, dice);
+  const down = spare.length;
+  const nodes = [...spare, ...order.filter((node) => !spare.includes(node))];
   const clients = Array.from({ length: clientCount(data.workload) }, (_, index) => `c${index + 1}`);
 
   const mayBlockClients = clients.length > 0 && allows("clientFaults") && allows("block");
@@ -66,10 +73,13 @@ export function permanentFaults(context: RunContext, data: SwarmData, window: Fa
   const items: Fields[] =
     unreachableNodes.length > 0 ? [{ at: time(atMs), block: { from: clients, to: unreachableNodes } }] : [];
 
+  // The temporary faults may have used up the bound on outages.
+  const mayDisturb = assumedBounds(protocol).outageMs === Infinity;
   const commands = harmlessCommands(protocol).filter(allows);
   for (const node of kinds.length > 0 ? nodes.slice(0, down) : []) {
     atMs += timescaleMs * dice.pick(GAPS);
-    const victim = profile.hasLeader && dice.chance(LEADER_SHARE) ? "leader" : node;
+    // With roles, the leader may be a node that the others cannot do without.
+    const victim = protocol.roles === undefined && profile.hasLeader && dice.chance(LEADER_SHARE) ? "leader" : node;
     // The nodes that the disturbance affects: those that the clients cannot reach, or else a random subset of the
     // rest.
     const otherNodes =
@@ -78,10 +88,10 @@ export function permanentFaults(context: RunContext, data: SwarmData, window: Fa
       featuresOfFault(item).every(allows),
     );
 
-    const mayCommand = commands.length > 0 && atMs > timescaleMs;
+    const mayCommand = mayDisturb && commands.length > 0 && atMs > timescaleMs;
     if (mayCommand && dice.chance(COMMANDED_SHARE)) {
       items.push(...lastCommand(context, data, { commands, victim, others: otherNodes, atMs }, dice));
-    } else if (possibleDisturbances.length > 0 && dice.chance(DISTURBED_SHARE)) {
+    } else if (mayDisturb && possibleDisturbances.length > 0 && dice.chance(DISTURBED_SHARE)) {
       items.push(dice.pick(possibleDisturbances));
     }
     items.push({ at: time(atMs), [dice.pick(kinds)]: victim });

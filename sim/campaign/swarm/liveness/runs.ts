@@ -1,9 +1,11 @@
 /**
- * Decides which runs test the liveness of a protocol that declares `swarm.tolerates`. Two seeds in seven are such
- * runs, or every seed with the option `tolerated`. They cycle through conditions: a plain cluster, several regions,
- * limited bandwidth and overload. Most are "degraded": as many nodes stay down as the protocol tolerates.
+ * Decides which runs test the liveness that a protocol claims. Two seeds in seven are such runs, or every seed with the
+ * option `tolerated`. Most are "degraded": nodes stay down, as far as `staysLive` allows. With `swarm.tolerates`, they
+ * also cycle through conditions: several regions, limited bandwidth and overload.
  */
 import type { Generation } from "../generate.ts";
+import { excludes } from "../../../scenario/contract/assumptions.ts";
+import { maySpareNodes, toleratesLoad } from "../../../scenario/contract/sufficiency.ts";
 
 export type Condition = "plain" | "regions" | "bandwidth" | "overload";
 
@@ -63,8 +65,7 @@ export function livenessRunOf(
   { protocol, stated, kind, tolerated, additional, faultLengthMs }: Generation,
   seed: number,
 ): LivenessRun | undefined {
-  const { tolerates, without = [] } = protocol.swarm ?? {};
-  if (tolerates === undefined || tolerated === false) return undefined;
+  if (tolerated === false || !(maySpareNodes(protocol) || toleratesLoad(protocol))) return undefined;
   // A run of another special kind, or with a given fault length, is no liveness run.
   if (kind !== undefined || faultLengthMs !== undefined || additional === "focused") return undefined;
 
@@ -73,24 +74,28 @@ export function livenessRunOf(
   const isDue = position >= 0 || additional !== undefined;
   if (tolerated === undefined && (!isDue || "expect" in stated)) return undefined;
 
-  // The run has to choose its own faults and length, and its clients must retry.
+  // The run has to choose its own faults and length.
   const { workload = {} } = stated;
   const hasFixedTiming =
     ["duration", "faults", "luck", "stop"].some((key) => key in stated) ||
     ["until", "script", "from", "bursts"].some((key) => key in workload) ||
     Array.isArray(workload["rate"]);
-  if (hasFixedTiming || workload["retry"] === false || without.includes("retries")) return undefined;
+  if (hasFixedTiming) return undefined;
 
+  // The conditions need clients that back off and retry.
+  const mayAddLoad = toleratesLoad(protocol) && workload["retry"] !== false && !excludes(protocol, "retries");
   if (additional !== undefined) {
-    return without.includes(additional) ? undefined : { index: seed, condition: "plain", isDegraded: true };
+    const isRuledOut = excludes(protocol, additional) || (additional === "sustainedLoad" && !mayAddLoad);
+    return isRuledOut ? undefined : { index: seed, condition: "plain", isDegraded: true };
   }
 
   const index = tolerated === true ? seed : Math.floor(seed / PERIOD) * POSITIONS.length + position;
   const [condition, isDegraded] = CYCLE[index % CYCLE.length]!;
   const isPossible =
-    !without.includes(condition) &&
+    mayAddLoad &&
+    !excludes(protocol, condition) &&
     !NEEDS[condition].some((key) => key in stated) &&
-    (condition !== "overload" || !without.includes("cpu")) &&
+    (condition !== "overload" || !excludes(protocol, "cpu")) &&
     (condition !== "bandwidth" || protocol.model === "kv");
   return isPossible ? { index, condition, isDegraded } : { index, condition: "plain", isDegraded: true };
 }

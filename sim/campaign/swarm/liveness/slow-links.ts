@@ -4,7 +4,7 @@ import { nodeNames } from "../cluster.ts";
 import { isFields, type Fields, type SwarmData } from "../data.ts";
 import { DeclarationError } from "../declared.ts";
 import { optionPaths, readOptions } from "../written-options.ts";
-import { toleranceOf } from "./tolerance.ts";
+import { toleranceOf, toleratesLoad } from "../../../scenario/contract/sufficiency.ts";
 
 /** The alternatives in `onSlowLinks`. */
 export function slowLinkOptions(protocol: AnyProtocol, nodes: readonly string[]): Fields[] {
@@ -19,7 +19,7 @@ export function slowLinkOptions(protocol: AnyProtocol, nodes: readonly string[])
 
 /** The first alternative that a run with limited bandwidth has, such as `maxEntries=8`. */
 export function slowLinkOptionsIn(protocol: AnyProtocol, data: SwarmData): string | undefined {
-  if (protocol.swarm?.tolerates === undefined || data.network?.["bandwidth"] === undefined) return undefined;
+  if (!toleratesLoad(protocol) || data.network?.["bandwidth"] === undefined) return undefined;
   const actual = new Map(optionPaths(protocol, data.options));
   return slowLinkOptions(protocol, nodeNames(protocol, data))
     .map((options) => optionPaths(protocol, options).filter(([, value]) => value !== undefined))

@@ -9,6 +9,7 @@ import { compact, time, type Fields } from "../data.ts";
 import { factor, weighted, type Factor } from "../design.ts";
 import { hasEpisodes } from "../episodes.ts";
 import type { RunKind } from "../run-kinds.ts";
+import { excludes } from "../../../scenario/contract/assumptions.ts";
 
 const TARGET = factor("target", [undefined, "any", "any", "sticky"]);
 const TARGET_WITH_LEADER = factor("target", [...TARGET.values, "leader"]);
@@ -74,6 +75,7 @@ export function generateRequestSettings(context: RunContext, dice: Dice): Fields
 }
 
 function hasRetries({ protocol, profile, stated, liveness, allows, choose }: RunContext): boolean {
+  if (excludes(protocol, "retries")) return false;
   if ("progress" in (stated.expect ?? {})) return true;
   if (!allows("retries")) return false;
 

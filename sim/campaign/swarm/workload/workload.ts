@@ -19,6 +19,8 @@ import { loadFactors } from "./load.ts";
 import type { Profile } from "../profile.ts";
 import type { RunKind } from "../run-kinds.ts";
 import { generateRequestSettings, requestFactors } from "./requests.ts";
+import { usualPromises } from "../../../scenario/contract/guarantees.ts";
+import { excludes } from "../../../scenario/contract/assumptions.ts";
 
 /** Operations that create the data that the others act on. Every mix has the first that the protocol serves. */
 export const PRODUCERS = [
@@ -76,7 +78,9 @@ export function generateWorkload(context: RunContext, dice: Dice): Fields | unde
   const droppedKeys = keysInConflictWith(stated);
   const repeatsValues = isFields(generated["values"]) && "distinct" in generated["values"];
   if (repeatsValues && !context.allows("repeatedValues")) droppedKeys.push("values");
-  const workload = compact({ ...omit(generated, droppedKeys), ...stated });
+  // A variant inherits its base's plan, which may know nothing of the variant's assumptions.
+  const retriesAreRefused = excludes(protocol, "retries") && !isProgram(protocol.client);
+  const workload = compact({ ...omit(generated, droppedKeys), ...(retriesAreRefused && { retry: false }), ...stated });
 
   // The checkers of transactions need unique values. Without transactions, their settings have no use.
   const hasTransactions = (isFields(workload["operations"]) && "txn" in workload["operations"]) || "txn" in stated;
@@ -107,9 +111,9 @@ const isRegister = ({ model }: AnyProtocol): boolean => ["register", "cas-regist
 
 /** Invariants and most checkers may rely on unique values. A set must not, and a linearizable register need not. */
 function toleratesRepeats(protocol: AnyProtocol): boolean {
-  const { model, promises = {}, invariants = [] } = protocol;
+  const { model, invariants = [] } = protocol;
   if (model === "set" || model === "2p-set") return true;
-  return isRegister(protocol) && "linearizable" in promises && invariants.length === 0;
+  return isRegister(protocol) && "linearizable" in usualPromises(protocol) && invariants.length === 0;
 }
 
 /** Either transactions only, or a weighted mix of some single operations. */

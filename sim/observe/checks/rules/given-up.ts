@@ -1,7 +1,7 @@
 /** Computes the verdicts of an aborted run. A violated invariant still counts, and every other verdict is unknown. */
 import type { Facts } from "../../../scenario/outcome/expectations.ts";
 import { judge } from "../../../scenario/outcome/expectations.ts";
-import { nameOf } from "../../../scenario/protocol/promises.ts";
+import { nameOf } from "../../../scenario/contract/guarantees.ts";
 import type { ExpectationResult } from "../../../result/result.ts";
 import type { Expectation } from "../../../scenario/scenario.ts";
 

@@ -8,6 +8,7 @@ import type { Scenario } from "../../../scenario/scenario.ts";
 import type { World } from "../../../world/world.ts";
 import { hintedIn, logsOf, unappliedIn } from "../../replicas/lost-writes/node-logs.ts";
 import { heldBy, holdsIn } from "../../replicas/node-views.ts";
+import { usualPromises } from "../../../scenario/contract/guarantees.ts";
 
 type History = readonly HistoryEvent[] | readonly Operation[];
 
@@ -38,7 +39,8 @@ export function countLostWrites(
   ending: Partial<Ending> & Pick<Ending, "settledNs">,
 ): number | null {
   try {
-    const merges = protocol.promises?.["converged"] !== undefined;
+    const { converged, linearizable } = usualPromises(protocol);
+    const merges = converged !== undefined && linearizable === undefined;
     const held = heldBy(world);
     return writesLost(history, model, {
       held,

@@ -20,7 +20,7 @@ import { endedAs, type WorkBalance } from "../../../metrics/work/balance.ts";
 import { withoutMachine } from "../../../platform/guard.ts";
 import { judgeInvariants } from "../../../scenario/outcome/expectations.ts";
 import type { ExpectationResult } from "../../../result/result.ts";
-import { guaranteedChecks } from "../../../scenario/protocol/promises.ts";
+import { guaranteedChecksIn, usualPromises } from "../../../scenario/contract/guarantees.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { formatTime } from "../../../text/units.ts";
 import type { TraceEvent, TraceSink } from "../../../trace/event.ts";
@@ -106,7 +106,7 @@ export class InterimChecks implements TraceSink {
     this.follows = new ArchitectureChecks(scenario);
     this.sinks = [this.#log, this.#faults, ...this.#work.sinks, this.harm, this.follows, this];
 
-    const [converged] = guaranteedChecks(scenario).flatMap((check) =>
+    const [converged] = guaranteedChecksIn(scenario).flatMap((check) =>
       check.type === "converged" && check.holds ? check : [],
     );
     const checker = converged ? convergenceOf(protocol, config.nodes.length, Infinity) : undefined;
@@ -200,7 +200,7 @@ export class InterimChecks implements TraceSink {
   /** False while a write that seems lost may be on a crashed node, or about to be recovered. */
   get hasRecovered(): boolean {
     const world = this.#world();
-    const isConsensus = world.protocol.promises?.["linearizable"] === true;
+    const isConsensus = usualPromises(world.protocol)["linearizable"] === true;
     const recoveryNs = isConsensus ? RECOVERY_NS.consensus : RECOVERY_NS.others;
     if (this.#isDisturbed || world.now - this.#faultNs < recoveryNs) return false;
 

@@ -14,8 +14,7 @@ import { seconds } from "../../../kernel/time.ts";
 import { isReadOnly } from "../../../metrics/operations.ts";
 import { withoutMachine } from "../../../platform/guard.ts";
 import { FINAL } from "../../../runtime/program.ts";
-import { expectations } from "../../../scenario/outcome/expect.ts";
-import { readPromises } from "../../../scenario/protocol/promises.ts";
+import { guaranteedChecksIn } from "../../../scenario/contract/guarantees.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { finalAfter, readOperationOf } from "../../../scenario/workload/final.ts";
 import type { FaultConfig, FinalConfig, WorldConfig } from "../../../world/config.ts";
@@ -184,8 +183,7 @@ function configWithFinalReads(
 ): WorldConfig {
   const { world: config, protocol } = scenario;
   const { workload, duration, zones, nodes, options } = config;
-  const { file, reader } = readPromises(protocol, options);
-  const deadlines = [...expectationsOf(scenario), ...expectations(file, reader)].map((expectation) =>
+  const deadlines = [...expectationsOf(scenario), ...guaranteedChecksIn(scenario)].map((expectation) =>
     expectation.type === "converged" ? expectation.within : 0,
   );
   const waitNs = Math.max(finalAfter(protocol, options), ...deadlines);

@@ -18,6 +18,7 @@ import type { Applicability } from "../../../scenario/outcome/expectations.ts";
 import type { World } from "../../../world/world.ts";
 import { membershipOf } from "./members.ts";
 import { isOpen, isOverloaded, linkFlaw, nodeFlaw } from "./soundness.ts";
+import { toleranceOf, toleratesBrokenLinks } from "../../../scenario/contract/sufficiency.ts";
 import { Sufficiency } from "./sufficiency.ts";
 
 const MAX_NAMED_NODES = 5;
@@ -71,7 +72,9 @@ export function clusterStateOf(world: World, query: StateQuery): ClusterState {
     const isEnough = sufficiency.of(soundNodes);
     if (defects.length > 0) {
       const areBrokenLinks = defects.every(({ isBlockedLink }) => isBlockedLink);
-      const mayIgnore = (areBrokenLinks && sufficiency.toleratesBrokenLinks) || sufficiency.areIndependent(soundNodes);
+      const mayIgnore =
+        (areBrokenLinks && toleratesBrokenLinks(world.protocol, sufficiency.setup)) ||
+        sufficiency.areIndependent(soundNodes);
       const hasNothingToCompare = query.guarantee === "converged" && core.size < 2;
       if (isEnough !== true || !mayIgnore || hasNothingToCompare) {
         return { type: "excused", kind: "degraded", because: defects[0]!.flaw };
@@ -89,7 +92,7 @@ export function clusterStateOf(world: World, query: StateQuery): ClusterState {
     };
   }
 
-  const { toleratedUnreachable } = sufficiency;
+  const toleratedUnreachable = toleranceOf(world.protocol, sufficiency.setup).unreachable;
   return {
     applicability: applicability(),
     members,

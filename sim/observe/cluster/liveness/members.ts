@@ -1,9 +1,9 @@
 /** Which nodes a protocol's guarantees count as members, whether or not they run. */
 import { withoutMachine } from "../../../platform/guard.ts";
-import type { AnyProtocol } from "../../../protocol.ts";
 import type { World } from "../../../world/world.ts";
 import { declaredQuorums } from "../cluster-view.ts";
 import { membersOf } from "../conditions/members.ts";
+import { admitsNewcomers } from "../../../scenario/contract/members.ts";
 
 export type Quorums = ReturnType<typeof declaredQuorums>;
 
@@ -13,9 +13,6 @@ export interface Membership {
   /** Undefined if the protocol declares none, or no node runs. */
   readonly quorums: Quorums | undefined;
 }
-
-const admitsNewcomers = (protocol: AnyProtocol): boolean =>
-  protocol.admitsNewcomers === true || protocol.copes?.includes("join") === true;
 
 /**
  * The voters, if the protocol has `quorums`. Otherwise the founders, and the newcomers of a protocol that admits them.

@@ -12,7 +12,7 @@ import { expectationsOf, guaranteesOf } from "../../../run/lean.ts";
 import type { Observer } from "../../../run/observer.ts";
 import type { Run } from "../../../run/run.ts";
 import type { Applicability } from "../../../scenario/outcome/expectations.ts";
-import { guaranteedChecks } from "../../../scenario/protocol/promises.ts";
+import { guaranteedChecksIn } from "../../../scenario/contract/guarantees.ts";
 import type { Expectation } from "../../../scenario/scenario.ts";
 import type { TraceEvent, TraceSink } from "../../../trace/event.ts";
 import { looksAtEnd } from "../../checks/rules/calm.ts";
@@ -173,7 +173,7 @@ class LivenessObserver implements Observer, TraceSink {
   /** A hunt's quick runs shorten a deadline. That must not make their links count as slow. */
   #limitNs(guarantee: Guarantee, deadlineNs?: number): number {
     const { scenario } = this.#run;
-    const guaranteedNs = deadlineNs && Math.max(deadlineNs, deadlineIn(guaranteedChecks(scenario), guarantee) ?? 0);
+    const guaranteedNs = deadlineNs && Math.max(deadlineNs, deadlineIn(guaranteedChecksIn(scenario), guarantee) ?? 0);
     return delayLimitNs(guarantee, guaranteedNs, scenario.world.workload.timeout);
   }
 }

@@ -6,13 +6,13 @@ import { kindOf } from "../../../metrics/kinds/kind.ts";
 import { stalenessMetrics } from "../../../metrics/staleness.ts";
 import { CONVERGED_WITHIN, isLevel } from "../../../scenario/format/index.ts";
 import type { UncheckedHarm } from "../../../result/result.ts";
-import { promisesUnder } from "../../../scenario/protocol/promises.ts";
+import { promisesIn } from "../../../scenario/contract/guarantees.ts";
 import { parseDuration } from "../../../scenario/values/quantities.ts";
 import { formatDuration, formatRatio } from "../../../text/units.ts";
 import { expects, HALF, longTimeNs, type EndState } from "./end-state.ts";
 
 export function replicationAnomalies(run: EndState): UncheckedHarm[] {
-  const { linearizable, converged } = promisesUnder(run.scenario.protocol, run.scenario.world.options ?? {});
+  const { linearizable, converged } = promisesIn(run.scenario);
   return [...divergence(run, converged), ...lags(run, Boolean(converged)), ...staleReads(run, linearizable === true)];
 }
 

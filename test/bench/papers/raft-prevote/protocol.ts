@@ -2,7 +2,7 @@
 // Bug (Howard and Abraham 2020): without CheckQuorum, a leader that reaches only a minority keeps that minority from
 // granting pre-votes, so a connected majority never elects a leader.
 // Read: all of "Raft does not Guarantee Liveness in the face of Network Faults". The witness is its second example.
-import { defineProtocol, ms, type Ctx, type Request } from "splitbrain";
+import { defineProtocol, ms, withMajority, type Ctx, type Request } from "splitbrain";
 
 interface State {
   term: number;
@@ -120,9 +120,10 @@ export default defineProtocol<State, Message, Timer, { fixed: boolean }>({
       state.waiting = state.waiting.filter(({ beat }) => !confirmed(beat));
     },
   },
+  staysLive: withMajority,
   swarm: {
     nodes: [3, 5],
-    tolerates: ({ nodes }) => ({ down: Math.floor((nodes.length - 1) / 2) }),
+    tolerates: () => ({}),
     toleratesBrokenLinks: () => true,
   },
 });

@@ -276,5 +276,6 @@ export default defineProtocol<State, Message, Timer>({
   // The deadline allows for failure detection and three elections.
   promises: { progress: { within: "200s" } },
   // The command never removes a node, hence the empty actions.
-  swarm: { nodes: [4], tolerates: () => ({ down: 1 }), actions: {} },
+  staysLive: ({ available, members }) => available.length >= members.length - 1,
+  swarm: { nodes: [4], tolerates: () => ({}), actions: {} },
 });
