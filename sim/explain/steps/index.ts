@@ -26,7 +26,7 @@ import { keepsLaterSteps, ofViolation } from "./of-violation.ts";
 import { Overwrites } from "./overwrites.ts";
 import { Reports } from "./reports.ts";
 import { endingStep, type Sources } from "./sources.ts";
-import type { RunFacts, Side, Step, StoryRow, Suspect, ViolatedState } from "./step.ts";
+import type { ClockReading, RunFacts, Side, Step, StoryRow, Suspect, ViolatedState } from "./step.ts";
 import { Survey } from "./survey.ts";
 
 export type { MetricCourse } from "./course.ts";
@@ -43,6 +43,7 @@ export type {
   Subject,
   Suspect,
   ViolatedState,
+  ClockReading,
 } from "./step.ts";
 
 export interface Steps {
@@ -59,6 +60,10 @@ export interface Steps {
   /** The subject's metric over time. */
   readonly course: MetricCourse | undefined;
   readonly violated?: ViolatedState | undefined;
+  /** All that the check read of the nodes that the failure needs. `violated` is the field that changed last. */
+  readonly checked?: readonly ViolatedState[] | undefined;
+  /** Each node's clock at the violation, if the invariant reads the time. */
+  readonly clocks?: readonly ClockReading[] | undefined;
   /** The failure on one screen. Absent unless the handlers' calls were recorded, and in traces of older versions. */
   readonly rows?: readonly StoryRow[] | undefined;
   /** The steps that decided the failed check, in order of time. They are printed only for a story without rows. */

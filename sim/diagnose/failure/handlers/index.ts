@@ -85,6 +85,8 @@ export function explainCalls(
     rows: guard(() => rowsOf(findings, faults, steps, wording)),
     focus: steps.length - 1,
     violated: fieldToBlame(start.read, steps, failure),
+    checked: start.read,
+    clocks: failure.invariant.clocks,
     sides: deciders.flatMap((decider) => sideOf(decider, wording) ?? []).sort((a, b) => a.step - b.step),
     suspect,
     repeatedEffect: repeatedEffectText(failure, slice),

@@ -8,7 +8,7 @@
  * A node's fields are what it "shows" to invariants, which may differ from its state.
  */
 import { originalOf } from "../../../data/readable/original.ts";
-import type { Subject } from "../../../explain/steps/index.ts";
+import type { ClockReading, Subject } from "../../../explain/steps/index.ts";
 import {
   copyState,
   type AnyProtocol,
@@ -51,6 +51,8 @@ export class ViolationReads implements TraceSink {
   memory: readonly MemoryRead[] = [];
   /** For each node that the violation needs: the fields that were read, with their values. */
   readonly fields = new Map<string, Shown>();
+  /** Every node's clock at the violation. Undefined unless the invariant reads the time. */
+  clocks: ClockReading[] | undefined;
   /** For each such node: the event that last changed one of those fields. */
   deciding: readonly number[] = [];
   /** The events that set what the invariant read of the changed node's previous state. */
@@ -69,6 +71,7 @@ export class ViolationReads implements TraceSink {
   #lastInput = -1;
   #lastEvent = -1;
   #hasFailed = false;
+  #readsTime = false;
 
   constructor(subject: Subject) {
     this.#subject = subject;
@@ -132,7 +135,11 @@ export class ViolationReads implements TraceSink {
   #watched(view: NodeView): NodeView {
     if (!this.#watchedViews.has(view)) {
       const watched = watchedView(view, (read) => this.#reads.push(read));
-      this.#watchedViews.set(view, watched);
+      const time = (): ViewTime => {
+        this.#readsTime = true;
+        return view.time();
+      };
+      this.#watchedViews.set(view, { ...watched, time });
     }
     return this.#watchedViews.get(view)!;
   }
@@ -211,6 +218,10 @@ export class ViolationReads implements TraceSink {
     this.#copyFields(reads, view);
     this.deciding = this.#decidingEvents(nodes, reads);
     this.overwritten = this.#overwrittenEvents(reads);
+    if (!this.#readsTime) return;
+
+    const { now, clockOf } = view.time();
+    this.clocks = view.nodes.map((node) => ({ node, timeNs: clockOf(node), aheadNs: clockOf(node) - now }));
   }
 
   #copyFields(reads: readonly FieldRead[], view: NodeView): void {
