@@ -337,3 +337,17 @@ test("late work is done only when no late or unfinished item is left", () => {
   expect(lateEndsOf(items)).toEqual([9, 26]);
   expect(lateEndsOf([...items, item("pending", 21, 40)])).toEqual([9]);
 });
+
+test("of two gaps without a leader that touch, the longer has the label, and the sentence names both crashes", () => {
+  // The successor crashes just after its election, which leaves one node of three for 2.5s.
+  const figure = figureFrom(`protocol: raft
+duration: 8s
+nodes: 3
+workload: { rate: 50/s }
+faults:
+  - { at: 2s, crash: leader }
+  - { when: election.won, nth: 2, after: 100us, for: 2500ms, crash: leader }`);
+  expect(figure.leaderGaps).toHaveLength(2);
+  expect(figureSvg(figure)).toMatch(/no new leader for 2\.\d+s/);
+  expect(figure.stated!.text).toMatch(/while n\d( \(leader\))? and n\d( \(leader\))? were down/);
+});

@@ -5,6 +5,8 @@ import type { LabelledPeriod } from "./model.ts";
 
 export const PERIOD_HEIGHT = 17;
 const MOST_LABELS = 12;
+/** In pixels. */
+const LEAST_GAP = 2;
 
 /** `periods`: the most important first. */
 export function drawPeriods(canvas: Canvas, frame: Frame, periods: readonly LabelledPeriod[], colour: Colour): void {
@@ -12,6 +14,15 @@ export function drawPeriods(canvas: Canvas, frame: Frame, periods: readonly Labe
   const shown = frame.within(periods).slice(0, MOST_LABELS);
   const starts = shown.map((period) => frame.extent(period)[0] + 3);
   canvas.path(frame.boxes(periods, canvas.y + 1, 2), { fill: colour });
+
+  // Bars that touch would read as one, so a tick marks where the later one begins.
+  const extents = shown.map((period) => frame.extent(period));
+  const joints = extents.filter(([left], at) =>
+    extents.some(([, right], other) => other !== at && Math.abs(left - right) < LEAST_GAP),
+  );
+  const ticks = joints.map(([left]) => `M${Math.round(left)} ${canvas.y + 1}v${PERIOD_HEIGHT - 4}`);
+  if (ticks.length > 0) canvas.path(ticks.join(""), { stroke: colour });
+
   shown.forEach(({ text, short = text }, at) => {
     const x = starts[at]!;
     const room = Math.min(frame.right, ...starts.filter((other) => other > x)) - x;

@@ -67,11 +67,13 @@ export function layoutOf(frame: Frame, figure: RunFigure, lanes: readonly Lane[]
   const lineOf = packed(extents).map((line) => Math.min(line, MOST_FAULT_LINES - 1));
 
   const labelled = (period: Period, text: string) => ({ ...period, text, short: formatDuration(lengthOf(period)) });
+  // If two labels collide, that of the earlier item stays.
+  const longestGapsFirst = leaderGaps.toSorted((a, b) => lengthOf(b) - lengthOf(a));
   const candidateLines: PlotLayout["lines"] = [
     ...[...new Set(lineOf)].map(
       (line) => [line ? "" : "faults", "fault", faults.filter((_, at) => lineOf[at] === line)] as const,
     ),
-    ["no leader", "accent", leaderGaps.map((gap) => labelled(gap, gapLabel(gap)))],
+    ["no leader", "accent", longestGapsFirst.map((gap) => labelled(gap, gapLabel(gap)))],
     [
       outages.every(({ scope }) => scope === "all") ? "outages" : "disrupted",
       "bad",

@@ -12,6 +12,7 @@ import { countBelow } from "../../data/count-below.ts";
 import { groupBy } from "../../data/group-by.ts";
 import { sum } from "../../data/sum.ts";
 import type { ClusterState, Condition } from "../../explain/facts/state.ts";
+import { overlapOf } from "../../metrics/outages/outage.ts";
 import type { Span } from "../../metrics/window.ts";
 
 /** A condition, from `fromNs` until just before `untilNs`. */
@@ -21,6 +22,10 @@ export interface ConditionSpan {
   readonly fault: number;
   readonly fromNs: number;
   untilNs: number;
+}
+
+export interface OutageStart extends Span {
+  readonly outage?: Span;
 }
 
 /** Conditions that held at the same time, by `keyOf`, the earliest first. */
@@ -34,20 +39,22 @@ interface Group {
 
 /**
  * The conditions that the most periods met at once, if more than half did. With `start`, those that held in that
- * time instead. `needed` has the ids of the faults that reruns found necessary, and leaves out other types.
+ * time instead, or those that held for most of `start.outage` if they are more. `needed` has the ids of the faults that
+ * reruns found necessary, and leaves out other types.
  */
 export function commonState(
   spans: readonly ConditionSpan[],
   periods: readonly Span[],
   needed?: readonly number[],
-  start?: Span,
+  start?: OutageStart,
 ): ClusterState | undefined {
   const relevant = withoutUnneededTypes(spans, needed).toSorted((a, b) => a.fromNs - b.fromNs);
   const groups = groupsOf(periods, relevant);
   const [largestGroup] = groups.toSorted((a, b) => b.count - a.count);
 
   const candidates = start ? statesDuring(start, relevant) : (largestGroup?.states ?? []);
-  const [fullest] = candidates.toSorted((a, b) => b.size - a.size);
+  const lasting = start?.outage ? [lastingState(start.outage, relevant)] : [];
+  const [fullest] = [...candidates, ...lasting].toSorted((a, b) => b.size - a.size);
   if (fullest === undefined || fullest.size === 0) return undefined;
 
   // A state without any needed fault would pass for the cause, which reruns found elsewhere.
@@ -92,6 +99,13 @@ function statesDuring(period: Span, spans: readonly ConditionSpan[]): State[] {
   const overlapping = spans.filter(({ fromNs, untilNs }) => fromNs <= period.untilNs && period.fromNs < untilNs);
   const instantsNs = new Set(overlapping.map(({ fromNs }) => Math.max(fromNs, period.fromNs)));
   return [...instantsNs].map((instantNs) => stateAt(instantNs, overlapping));
+}
+
+/** The conditions that held for more than half of a period. All of them include its middle. */
+function lastingState(period: Span, spans: readonly ConditionSpan[]): State {
+  const halfNs = (period.untilNs - period.fromNs) / 2;
+  const lasting = spans.filter((span) => overlapOf(span, period) > halfNs);
+  return stateAt(period.fromNs + halfNs, lasting);
 }
 
 function stateAt(instantNs: number, spans: readonly ConditionSpan[]): State {

@@ -16,7 +16,7 @@ import type { FaultSpan } from "../../record/faults.ts";
 import { LEAVES, type TraceEvent, type TraceSink } from "../../trace/event.ts";
 import { observeMetrics } from "../metrics.ts";
 import type { Run } from "../../run/run.ts";
-import { commonState, type ConditionSpan } from "./cluster-state.ts";
+import { commonState, type OutageStart, type ConditionSpan } from "./cluster-state.ts";
 
 export class Conditions implements TraceSink {
   // These two tell the trace that this sink needs neither state changes nor routine events.
@@ -64,7 +64,7 @@ export class Conditions implements TraceSink {
    * The conditions that these periods have in common, as a field to spread into a fact. `commonState` has the
    * details.
    */
-  stateOf(periods: readonly Span[], needed?: readonly number[], start?: Span): { state?: ClusterState } {
+  stateOf(periods: readonly Span[], needed?: readonly number[], start?: OutageStart): { state?: ClusterState } {
     const spans = [...this.#absences];
     for (const fault of this.#run.faults.effective) {
       if (!isLastingCondition(fault)) continue;

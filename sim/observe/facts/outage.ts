@@ -64,7 +64,7 @@ function longestOutage(scope: Scope, sources: FactSources): Outages | undefined 
   const isSuccess = (row: number): boolean => isInScope(row) && log.isCompleted(row) && !isUnfinished(log, row);
   const isOpen = !log.endsNs.some((endNs, row) => endNs > fromNs && isSuccess(row));
   // Its first operation may have been sent just before the fault, so its first instant would be too early.
-  const beginning = { fromNs, untilNs: Math.min(wait.untilNs, fromNs + MIN_OUTAGE_NS) };
+  const beginning = { fromNs, untilNs: Math.min(wait.untilNs, fromNs + MIN_OUTAGE_NS), outage: wait };
   return {
     count: isListed ? listed.length : listed.length + 1,
     scope,

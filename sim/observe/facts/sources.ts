@@ -8,6 +8,7 @@ import type { Span } from "../../metrics/window.ts";
 import type { FateLog } from "../../record/operations.ts";
 import type { RunResult } from "../../result/result.ts";
 import type { Run } from "../../run/run.ts";
+import type { OutageStart } from "./cluster-state.ts";
 import type { Conditions } from "./conditions.ts";
 import type { FactWatch } from "./watch.ts";
 
@@ -35,7 +36,11 @@ export const periodOf = (log: FateLog, row: number): Span => ({
  * The conditions during these operations, such as "n1 was down". If reruns showed which faults each of their
  * disruptions `needs`, only those faults are considered.
  */
-export function stateOfRows({ run, log, disrupted, conditions }: FactSources, rows: readonly number[], start?: Span) {
+export function stateOfRows(
+  { run, log, disrupted, conditions }: FactSources,
+  rows: readonly number[],
+  start?: OutageStart,
+) {
   const wanted = new Set(rows);
   const needs = disrupted.flatMap((found) =>
     found.rows.some((row) => wanted.has(row)) ? [found.disruption.needs ?? []] : [],
