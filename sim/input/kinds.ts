@@ -60,6 +60,14 @@ const kinds: Patterns = [
     },
   ],
   [/^(\s*#.*\n)*(---\s*\n)?\s*\{?\s*"?(version|name|description|protocol)"?\s*:[^]*\bprotocol"?\s*:/, SCENARIO],
+  [
+    /^apiVersion:[^]*^kind:|^kind:[^]*^apiVersion:/m,
+    { what: "a Kubernetes manifest", cure: "use a scenario, which begins with a line such as `protocol: raft`" },
+  ],
+  [
+    /^\|.*\|\r?\n\|[ :|-]+\|\r?$/m,
+    { what: "a Markdown report", cure: "read it as text; for the report of a sweep, open the `.sweep.html` beside it" },
+  ],
 ];
 
 /** The kind of a file with this beginning, or undefined if it is not recognized. */

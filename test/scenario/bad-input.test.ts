@@ -154,6 +154,8 @@ table("expectations", [
   ["a count with a unit", 'expect: { operations.ok: ">= 5ms" }', "3:30 expected a number, found `5ms`"],
   ["the latency of an operation that is not served", 'expect: { latency.append.p99: "< 1s" }', "3:11 unknown expectation or metric `latency.append.p99`, did you mean `latency.read.p99`?"],
   ["a comparison without quotes", "expect:\n  availability: >= 95%", "4:17 YAML reads a value that begins with `>` as a block of text"],
+  ["with a space after the sign", "expect:\n  unavailable.longest: > 1s",
+    "4:24 YAML reads a value that begins with `>` as a block of text"],
   ["and inside braces", "expect: { availability: >= 95% }", "3:25 YAML reads a value that begins with `>` as a block of text"],
 ]);
 

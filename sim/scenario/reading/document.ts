@@ -218,9 +218,11 @@ function inWords(text: string, problem: YAMLError): { message: string; hint?: st
   const at = problem.pos[0];
   const open = /^Missing closing|must be sufficiently indented and end with/.test(problem.message) ? openBefore(text, at) : undefined;
   if (open !== undefined) return { message: `this \`${text[open]}\` is never closed`, at: open };
-  const startsComparison = /^>[=\s]*[\d.]/.test(text.slice(at));
+  // The error may be at the sign or after it, as in `> 1s`.
+  const signLength = />=? *$/.exec(text.slice(Math.max(0, at - 8), at))?.[0].length ?? 0;
+  const startsComparison = /^>[=\s]*[\d.]/.test(text.slice(at - signLength)) && text[at - signLength - 1] !== "-";
   if (startsComparison || /Block scalar header/.test(problem.message)) {
-    const start = text[at - 1] === ">" ? at - 1 : at;
+    const start = at - signLength;
     return { message: "YAML reads a value that begins with `>` as a block of text", hint: COMPARISON_HINT, at: start };
   }
   switch (problem.code) {
