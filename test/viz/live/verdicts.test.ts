@@ -266,3 +266,20 @@ test("`follows` passes only after a write and a quiet period, and fails if a cha
   expect(broken.map(({ verdict }) => verdict)).toEqual(["unknown", "unknown", "fail"]);
   expect(broken[2]!.detail).toContain("never reached search");
 });
+
+test("a stale read is flagged after a compare-and-set that was rejected", () => {
+  const write = (value: number): Action => ({ type: "call", f: "write", slot: 0, key: "k1", value });
+  const cas: Action = { type: "call", f: "cas", slot: 4, key: "k1", value: [1, 3] };
+  const actions = [write(1), split(0, 0, 0, 0, 1), write(2), cas, write(4), call("read", 4)];
+  const session = played(
+    ["lww-register"],
+    actions.flatMap((action) => [action, 0.5]),
+  );
+  expect(outcome(session.frame()).text).toBe("read 3 (stale)");
+});
+
+test("an operation that a node declines without naming another is not called redirected", () => {
+  const { text, why } = outcome(played(["raft"], [split(1), 1, call("write", 0), 1.5]).frame());
+  expect(why).toContain("knows no node that can");
+  expect(text).toMatch(/\(declined\)$/);
+});

@@ -140,7 +140,9 @@ export function outcomeOf(call: Call, world: World): Outcome {
   const { refusals = {} } = world.protocol;
   const refusal = Object.hasOwn(refusals, reason) && refusals[reason];
   const times = { sentNs: invocation.time, endNs: completion.time, endEvent: completion.id };
-  const text = outcomeText({ ...times, fate: kind === "fail" ? "failed" : "timedOut", error: reason });
+  // A node that knows no other also ends the operation with a redirect.
+  const error = reason === "redirected" && call.redirectedTo === undefined ? "declined" : reason;
+  const text = outcomeText({ ...times, fate: kind === "fail" ? "failed" : "timedOut", error });
   if (kind === "fail") return { state: "failed", text, why: sentences(route, obstacle ?? refusal) };
 
   const redirect = reason === "redirected" && redirectText(call, last, world);

@@ -126,8 +126,9 @@ export class Consistency {
 
   /**
    * Adds the level's violations to `rejections`. A checker reports only one. A read has no effect, so leaving out a
-   * rejected read uncovers the next violation. The search stops at a culprit that is not a read. It returns the
-   * verdict of its last check, unless that check failed or there was none.
+   * rejected read uncovers the next violation. So does keeping only the effect of a rejected compare-and-set. The
+   * search stops at any other culprit. It returns the verdict of its last check, unless that check failed or there was
+   * none.
    */
   #search(level: string, checks: InterimChecks, calls: readonly Call[]): Omit<CheckView, "name"> | undefined {
     const ended = calls.filter(({ completion }) => completion !== undefined).length;
@@ -137,12 +138,11 @@ export class Consistency {
     let checked = 0;
     while (checked < MOST_RECHECKED) {
       const culprits = this.rejections.filter((rejection) => rejection.level === level).map(({ culprit }) => culprit);
-      if (culprits.some((culprit) => culprit?.f !== "read")) break;
+      if (culprits.some((culprit) => culprit?.f !== "read" && culprit?.f !== "cas")) break;
 
-      const omittedEvents = new Set(culprits.flatMap((culprit) => [culprit?.invokeEvent, culprit?.returnEvent]));
       const isViolated = culprits.length > 0;
       const relevant = isViolated ? withoutGeneratedReads(history, calls) : history;
-      const rest = relevant.filter(({ event }) => !omittedEvents.has(event));
+      const rest = withOnlyEffectsOf(culprits as Operation[], relevant);
       checked += rest.length;
       // Provisional: it is withdrawn below if this pass finds another violation.
       if (isViolated) this.#searched.set(level, ended);
@@ -185,6 +185,18 @@ export class Consistency {
     );
     return { culprit, isStale, isMerged, missed };
   }
+}
+
+/** Drops what these operations observed: a compare-and-set that succeeded becomes a write, and the others go. */
+function withOnlyEffectsOf(operations: readonly Operation[], history: readonly HistoryEvent[]): HistoryEvent[] {
+  return history.flatMap((event) => {
+    const operation = operations.find(({ invokeEvent, returnEvent }) =>
+      [invokeEvent, returnEvent].includes(event.event!),
+    );
+    if (operation === undefined) return event;
+    const hasWritten = operation.f === "cas" && operation.outcome === "ok";
+    return hasWritten ? { ...event, f: "write", value: (operation.input as readonly unknown[])[1] } : [];
+  });
 }
 
 /** Drops the generated workload's reads. They may include hundreds of stale ones, and only `calls` need a verdict. */
