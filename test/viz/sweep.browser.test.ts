@@ -29,6 +29,22 @@ const ms = (...values: readonly number[]): number[] => values.map((value) => val
 const plot = { kind: "line", by: [0, 1], x: "linear", y: "linear" } as const;
 
 describe("the page of a sweep", () => {
+  browserTest("leads with a clear difference, folds equal rows, and fits a phone", async (page) => {
+    const data = pageOf(plot, [ms(1), ms(2)], [["Raft", "Flexible"], ["only"]]);
+    const clear = { mean: 1e6, ci95: [0.9e6, 1.1e6], pairs: RUNS, noise: { type: "clear" } };
+    const cells = data.cells.map((cell, at) => {
+      const time = { ...cell.figures["time"]!, differences: [at === 0 ? null : clear] } as Figures;
+      return { ...cell, figures: { equal: figuresOf(ms(5), RUNS), unclear: figuresOf(ms(7 + at), RUNS), time } };
+    });
+    const about = data.metrics["time"]!;
+    const metrics = { equal: about, unclear: about, time: about };
+    await open(page, { ...data, cells, comparedWith: ["vs. first cell"], metrics });
+    expect(await page.locator(".is-overview tbody th code").allTextContents()).toEqual(["time", "unclear"]);
+    expect(await page.textContent(".is-equal")).toBe("The same in every cell: equal 5ms.");
+    const last = (await page.locator(".is-overview td.is-different").boundingBox())!;
+    expect(last.x + last.width).toBeLessThanOrEqual(390);
+  }, { viewport: { width: 390, height: 844 } });
+
   browserTest("breaks a line where no run had a value, and marks where some had none", async (page) => {
     await open(page, pageOf(plot, [ms(1, 2, 3, 4), [], ms(3), ms(4, 5, 6, 7), ms(5, 5, 5, 5)], [["a", "b", "c", "d", "e"], ["only"]]));
     // One stretch of one point, and one of three.

@@ -19,6 +19,8 @@ import { opensFigure } from "./points.ts";
 
 /** More cells do not fit beside each other, so each gets a row. */
 const MAX_COLUMNS = 8;
+/** So many fit on a phone, below their row's heading. */
+const MAX_PHONE_COLUMNS = 3;
 
 /** A metric, or another fact about every cell. It is a row, or a column if the cells are the rows. */
 interface Measure {
@@ -30,7 +32,12 @@ interface Measure {
 
 export function comparisonTable(page: SweepPage): HTMLElement {
   const hasCellsAsColumns = page.cells.length <= MAX_COLUMNS;
-  const metrics = metricsInOrder(page).map((metric) => metricMeasure(page, metric, hasCellsAsColumns));
+  const equal = equalMetrics(page);
+  const listed = metricsInOrder(page).filter((metric) => !equal.includes(metric));
+  const metrics = listed.map((metric) => {
+    const parent = page.metrics[metric]!.slice?.of ?? "";
+    return metricMeasure(page, metric, hasCellsAsColumns && listed.includes(parent));
+  });
   const measures = [...consistencyMeasures(page), ...metrics];
   const cellHeading = (cell: CellData, scope: string) => h("th", { scope }, cellName(page, cell));
   const measureHeading = ({ heading, summary }: Measure, scope: string) =>
@@ -52,8 +59,31 @@ export function comparisonTable(page: SweepPage): HTMLElement {
 
   const head = h("thead", {}, h("tr", {}, ...columns));
   const table = h("table", { class: "figures is-overview" }, head, h("tbody", {}, ...rows));
-  return h("div", { class: "table-box", tabindex: 0 }, table);
+  table.classList.toggle("has-few-cells", page.cells.length <= MAX_PHONE_COLUMNS);
+  table.style.setProperty("--cells", String(page.cells.length));
+
+  const values = equal.map((metric) => `${metric} ${valueTexts(page, metric)[0]}`);
+  const folded =
+    equal.length > 0 && h("p", { class: "about is-equal" }, `The same in every cell: ${values.join(", ")}.`);
+  return h("div", {}, h("div", { class: "table-box", tabindex: 0 }, table), folded);
 }
+
+const valueTexts = ({ cells, metrics }: SweepPage, metric: string): string[] =>
+  cells.map(({ figures }) => estimateText(figures[metric] ?? null, metrics[metric]!.unit));
+
+/**
+ * The metrics that read the same in every cell, and get one line instead of a row each. If all do, all keep their rows.
+ */
+function equalMetrics(page: SweepPage): string[] {
+  const metrics = Object.keys(page.metrics);
+  const equal = metrics.filter(
+    (metric) => new Set(valueTexts(page, metric)).size === 1 && !differsClearly(page, metric),
+  );
+  return equal.length === metrics.length ? [] : equal;
+}
+
+const differsClearly = ({ cells }: SweepPage, metric: string): boolean =>
+  cells.some(({ figures }) => figures[metric]?.differences.some((difference) => difference?.noise.type === "clear"));
 
 /** Whether it is a slice of a metric that the table has too. */
 function hasParent({ metrics }: SweepPage, metric: string): boolean {
@@ -61,15 +91,16 @@ function hasParent({ metrics }: SweepPage, metric: string): boolean {
   return slice !== undefined && Object.hasOwn(metrics, slice.of);
 }
 
-/** Each metric is followed by its slices. */
+/** Each metric is followed by its slices. Those with a clear difference come first. */
 function metricsInOrder(page: SweepPage): string[] {
   const parents = Object.keys(page.metrics).filter((metric) => !hasParent(page, metric));
-  return parents.flatMap((metric) => [metric, ...slicesOf(page, metric)]);
+  const families = parents.map((metric) => [metric, ...slicesOf(page, metric)]);
+  const differing = families.filter((family) => family.some((metric) => differsClearly(page, metric)));
+  return [...new Set([...differing, ...families])].flat();
 }
 
-function metricMeasure(page: SweepPage, metric: string, isRow: boolean): Measure {
+function metricMeasure(page: SweepPage, metric: string, isSlice: boolean): Measure {
   const { summary, kind, slice } = page.metrics[metric]!;
-  const isSlice = isRow && hasParent(page, metric);
   const heading = [isSlice ? slice!.name : metricTitle(metric), h("code", { class: "off" }, metric)];
   if (kind !== undefined && !isSlice) heading.push(h("span", { class: "off" }, estimateName(page, metric)));
   return { heading, summary, isSlice, valueIn: (cell) => valueCell(page, cell, metric) };
@@ -92,7 +123,7 @@ function valueCell(page: SweepPage, cell: CellData, metric: string): HTMLElement
 
   return h(
     "td",
-    {},
+    { class: figures.differences.some((difference) => difference?.noise.type === "clear") && "is-different" },
     opensFigure(h("b", {}, estimateText(figures, unit)), page, cell, metric),
     h("span", { class: "off" }, intervalText(estimateOf(figures).ci95)),
     h("span", { class: "off" }, shareOfRuns(cell, figures)),

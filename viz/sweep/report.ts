@@ -4,7 +4,7 @@
  * A "cell" is one combination of the sweep's settings, and an "axis" is one setting that varies. `page.design` is set
  * for a design search, which ranks the cells.
  */
-import { h, withCode } from "../dom.ts";
+import { h, s, withCode } from "../dom.ts";
 import { save } from "../download.ts";
 import { drawBars, slicesOf } from "./bars.ts";
 import { drawCdf } from "./cdf.ts";
@@ -14,6 +14,8 @@ import { estimateName, estimateOf } from "./format.ts";
 import { drawHeat } from "./heat.ts";
 import { drawLines, showsRuns } from "./lines.ts";
 import { comparisonTable } from "./comparison.ts";
+import type { OverTimeFigure } from "../../sim/explain/over-time/model.ts";
+import { CELL_STYLES } from "../../sim/explain/over-time/styles.ts";
 import { overTimeSvg } from "../../sim/explain/over-time/svg.ts";
 import { metricTitle } from "../../sim/explain/metric-titles.ts";
 import { opensRun } from "./points.ts";
@@ -77,6 +79,18 @@ function withDownloads(
 
 const MEDIAN_HINT = "Click a value to replay the cell's median run.";
 
+/** For a phone, where the figure's own labels are beyond the edge of the screen. */
+function curveLegend({ groups }: OverTimeFigure): HTMLElement {
+  const items = groups.flatMap(({ series }) =>
+    series.map(({ name, style }) => {
+      const { colour, shape } = CELL_STYLES[style]!;
+      const mark = s("svg", { viewBox: "-6 -6 12 12" }, s("path", { d: `M0 0${shape}`, fill: `var(--${colour})` }));
+      return [`${style} ${name}`, h("li", {}, mark as unknown as HTMLElement, name)] as const;
+    }),
+  );
+  return h("ul", { class: "curve-legend" }, ...new Map(items).values());
+}
+
 function overTimeSection(page: SweepPage): HTMLElement[] {
   const figure = page.overTime;
   if (figure === undefined) return [];
@@ -92,6 +106,7 @@ function overTimeSection(page: SweepPage): HTMLElement[] {
   const content = section(
     "Over time",
     "",
+    curveLegend(figure),
     h("div", { class: "table-box over-time", tabindex: 0 }, svg.documentElement),
   );
   const csv = (): string => overTimeCsv(figure);
