@@ -52,6 +52,7 @@ import { Link, OpenError, type Origin } from "./model/link.ts";
 import { addressOf, inFragment, packScenario, unpackScenario, wantedBy,
   type Wanted, type WantedScenario } from "./model/navigation/origin.ts";
 import { findServed } from "./model/indexing/served.ts";
+import type { BranchText, ScenarioText } from "./model/wire.ts";
 import { brand, themeButton, type PageActions } from "./panels/header.ts";
 import { helpDialog } from "./panels/help.ts";
 import { loadingPage, noticeDialog, welcomePage, type Notice, type StartActions } from "./panels/welcome.ts";
@@ -121,10 +122,17 @@ function go(wanted: Wanted): void {
   void start();
 }
 
-/** Shows a run beside one that is open. */
-function goBeside(first: string, second: Wanted): void {
-  visit(addressBeside(first, addressOf(second)));
-  void start();
+/** By the address of a run that What if lengthened: the address of the original. */
+const lengthenedFrom = new Map<string, string>();
+
+/** Shows a changed scenario beside the run at `original`, or beside that run's lengthened version. */
+async function goBeside(original: string, changed: BranchText): Promise<void> {
+  const addressOfText = async ({ name, source }: ScenarioText): Promise<string> =>
+    addressOf({ type: "scenario", packed: await packed(name, source), seed: undefined });
+  const baseline = changed.baseline && (await addressOfText(changed.baseline));
+  if (baseline !== undefined) lengthenedFrom.set(baseline, original);
+  visit(addressBeside(baseline ?? original, await addressOfText(changed)));
+  await start();
 }
 
 /** Shows a page that is no run. */
@@ -172,14 +180,15 @@ async function load(title: string, originOf: () => Origin | Promise<Origin>, wan
     loaded.abort();
     const { header } = data.story;
     const again = againOf(header, wanted);
-    const branch: PageActions["branch"] = ({ name, source }) => void packed(name, source).then((text) => goBeside(address, { type: "scenario", packed: text, seed: undefined }));
+    const branch: PageActions["branch"] = (changed) => void goBeside(address, changed);
     const saveTrace = trace && (() => save(new Blob([trace]), header.scenario, "trace"));
     const more = { branch, debugTrace, ...(saveTrace && { saveTrace }), ...(again !== undefined && { runAgain: again }) };
     const run = new AbortController();
     const all = { ...actions, ...more, runExperiment: experimentOf(header, origin, wanted) };
     const blob = origin.type === "open" ? origin.trace : trace!;
     const viewer = new Viewer(data, link, all, scenarios, run.signal, clock, prefixOf(wanted));
-    workspace.add({ address, viewer, actions: all, trace: blob, close: () => run.abort() }, beside);
+    const parent = beside && (lengthenedFrom.get(address) ?? beside);
+    workspace.add({ address, viewer, actions: all, trace: blob, close: () => run.abort() }, parent);
     if (wantsEnd) viewer.session.visit({ event: viewer.run.count - 1 });
     else if (wantsPlay) viewer.session.togglePlaying();
   } catch (error) {
@@ -278,6 +287,7 @@ async function openFiles(chosen: readonly File[]): Promise<void> {
   // This call replaces one that is still reading, so it takes over that call's files.
   const files = [...pendingFiles, ...chosen];
   pendingFiles = files;
+  bench.element.close();
   tour.leave();
   const loading = loadingPage(files.length === 1 ? `Reading ${files[0]!.name}` : `Reading ${files.length} files`);
   // A live cluster goes on until a file takes its place.

@@ -150,8 +150,16 @@ export class Comparison {
       checks: [...outcome.checks, ...this.#compared.added[name]],
     });
     const figureDifferences = differencesOf(figureIn(first.run), figureIn(second.run));
-    const divergesNs = this.#compared.parting?.timeNs;
-    return effectOf(outcomeOf(first), outcomeOf(second), figureDifferences, this.#isChange, names, divergesNs);
+    const { parting, addsFault } = this.#compared;
+    return effectOf(
+      outcomeOf(first),
+      outcomeOf(second),
+      figureDifferences,
+      this.#isChange,
+      names,
+      parting?.timeNs,
+      addsFault,
+    );
   }
 
   /** Call this once the element is in the page. */

@@ -42,6 +42,8 @@ export interface MergedRows {
 
 export interface CommonGround {
   readonly differences: readonly SettingDifference[];
+  /** The second scenario is the first with more faults, none of which heals another. */
+  readonly addsFault: boolean;
   /** For each run, the results of the checks that only the other one's scenario has. */
   readonly added: { readonly a: readonly Check[]; readonly b: readonly Check[] };
 }

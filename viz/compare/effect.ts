@@ -23,12 +23,14 @@ export interface Effect {
 /** Metrics that the figures also report. Their definitions differ, so stating both could look like a contradiction. */
 const SHOWN_IN_FIGURES = /^(availability|unavailable\.\w+|outages\.\w+|writes\.lost|staleness\.share)$/;
 
+const MOST_HARMS = 2;
+
 const openings = { better: "The change helped", worse: "The change made it worse", mixed: "The change is a trade-off" };
 
 /**
  * `figureDifferences`: how the runs' figures (summary charts) differ. `isChange`: the second run was derived from the
  * first. `names`: what the headline calls two runs that are not related in that way. `divergesNs`: until
- * when the runs are identical.
+ * when the runs are identical. `addsFault`: the change is one more fault.
  */
 export function effectOf(
   a: RunOutcome,
@@ -37,6 +39,7 @@ export function effectOf(
   isChange: boolean,
   names = PLAIN_NAMES,
   divergesNs = 0,
+  addsFault = false,
 ): Effect {
   // A change cannot undo what came before it. But `converged` and `progress` count from the last fault, so they may pass.
   const earlier = a.checks.filter((check) => stateOf(check) === "violated" && (check.atNs ?? Infinity) < divergesNs);
@@ -55,6 +58,8 @@ export function effectOf(
     ...[...new Set([...checkNames.filter(isMetric), ...harmCounts])].flatMap((name) => metricDifference(name, a, b)),
   ];
 
+  if (isChange && addsFault) return { ...harmOfFault(a, b, differences, earlier[0]), differences };
+
   const [first] = differences;
   if (first === undefined) {
     const [violation] = isChange ? earlier : [];
@@ -69,10 +74,25 @@ export function effectOf(
   return { result, headline: `${opening}: ${first.text}${opposite ? `, but ${opposite.text}` : ""}.`, differences };
 }
 
+/** A fault is added to see its harm. If the run gains by it, that is by a different timing, which the figures list. */
+function harmOfFault(a: RunOutcome, b: RunOutcome, differences: readonly Difference[], earlier: Check | undefined) {
+  const harms = differences.filter(({ isGain }) => !isGain).map(({ text }) => text);
+  if (harms.length > 0) {
+    return { result: "worse", headline: `The fault did harm: ${harms.slice(0, MOST_HARMS).join("; ")}.` } as const;
+  }
+
+  const opening = differences.length > 0 ? "The fault did no clear harm" : "The fault made no clear difference";
+  let headline = `${opening}.`;
+  if (earlier !== undefined) headline = `${opening}: the violation of ${earlier.name} came before it.`;
+  else if (isUndecided(a) || isUndecided(b)) headline = `${opening}, but not every check has a verdict in both runs.`;
+  return { result: "same", headline } as const;
+}
+
+const isUndecided = ({ checks }: RunOutcome): boolean =>
+  checks.length === 0 || checks.some(({ status }) => status === "unknown");
+
 /** The headline for two runs without a clear difference. */
 function unchangedHeadline(a: RunOutcome, b: RunOutcome, isChange: boolean): string {
-  const isUndecided = (run: RunOutcome): boolean =>
-    run.checks.length === 0 || run.checks.some(({ status }) => status === "unknown");
   if (isUndecided(a) || isUndecided(b)) return "No clear difference: not every check has a verdict in both runs.";
 
   const violated = b.checks.find(

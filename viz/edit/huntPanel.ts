@@ -45,6 +45,14 @@ export class HuntPanel {
   #hunt: Hunt | undefined;
   /** The inputs with which the hunt was started. */
   #started = "";
+  /** The scenario's text when the hunt was started, and now. */
+  #huntedText = "";
+  #text = "";
+  readonly #outdatedNote = h(
+    "p",
+    { class: "hunt-outdated", hidden: true },
+    "These results are for the text before your edit. Run the seeds again.",
+  );
   #frame = 0;
 
   constructor(shop: Workshop, actions: HuntActions) {
@@ -68,6 +76,7 @@ export class HuntPanel {
         ),
         this.#button,
       ),
+      this.#outdatedNote,
       this.#statusLine,
       this.#squares,
       this.#found.element,
@@ -77,7 +86,7 @@ export class HuntPanel {
   }
 
   get #wishes(): string {
-    return `${this.#runs.value} ${this.#first.value} ${this.#storm.checked}`;
+    return `${this.#runs.value} ${this.#first.value} ${this.#storm.checked} ${this.#text}`;
   }
 
   /** Whether a hunt with the current inputs is running. */
@@ -93,6 +102,8 @@ export class HuntPanel {
       whole(this.#runs, 1, MOST_SEEDS),
       whole(this.#first, 0, Number.MAX_SAFE_INTEGER - MOST_SEEDS),
     ];
+    this.#huntedText = scenario.source;
+    this.followText(scenario.source);
     this.#started = this.#wishes;
     this.#found.clear();
     this.#hunt = new Hunt(scenario, { firstSeed: first, runs, isStorm: this.#storm.checked }, this.#shop, () =>
@@ -102,6 +113,13 @@ export class HuntPanel {
       ...this.#hunt.outcomes.map((_, place) => h("i", { click: () => this.#open(first + place) })),
     );
     this.#drawSoon();
+  }
+
+  /** Marks the results as outdated while the text differs from the one that they describe. */
+  followText(text: string): void {
+    this.#text = text;
+    this.#outdatedNote.hidden = this.#hunt === undefined || text === this.#huntedText;
+    this.#nameButton();
   }
 
   #open(seed: number): void {
@@ -116,6 +134,7 @@ export class HuntPanel {
   clear(): void {
     this.stop();
     this.#hunt = undefined;
+    this.#outdatedNote.hidden = true;
     this.#squares.replaceChildren();
     this.#remarks.replaceChildren();
     this.#found.clear();

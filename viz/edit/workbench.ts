@@ -108,6 +108,7 @@ export class Workbench {
 
   #typed(): void {
     keepDraft(this.#original.source, this.#editor.text);
+    this.#hunt.followText(this.#editor.text);
     this.#restart.hidden = this.#editor.text === this.#original.source;
     clearTimeout(this.#timer);
     this.#timer = window.setTimeout(() => void this.#read(), PAUSE_MS);

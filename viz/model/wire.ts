@@ -96,8 +96,13 @@ export interface ScenarioText {
   readonly source: string;
 }
 
+export interface BranchText extends ScenarioText {
+  /** Set if the change needs a longer run: the unchanged scenario, lengthened alike. The change is compared with it. */
+  readonly baseline?: ScenarioText;
+}
+
 /** The scenario, or why there is none; of one that was not changed, also what could be set otherwise. */
-export type Changed = (ScenarioText & { readonly mutant?: string | undefined;
+export type Changed = (BranchText & { readonly mutant?: string | undefined;
   readonly mutants?: readonly MutantShown[];
   /** The changes of configuration that one click tries. */
   readonly settings?: readonly { readonly title: string; readonly below: string; readonly change: Change }[];

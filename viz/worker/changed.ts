@@ -5,10 +5,10 @@
  */
 import { remediesOf } from "../../sim/campaign/assess/remedies.ts";
 import { withoutNameLine } from "../../sim/text/name-line.ts";
-import { formatTime } from "../../sim/text/units.ts";
+import { formatDuration, formatTime } from "../../sim/text/units.ts";
 import { InputError } from "../../sim/scenario/reading/diagnostics.ts";
 import { withLuck } from "../../sim/scenario/cluster/luck.ts";
-import { withTimeForChecks } from "../../sim/scenario/outcome/time-for-checks.ts";
+import { lengthened, timeForChecks } from "../../sim/scenario/outcome/time-for-checks.ts";
 import { withoutMutant } from "../../sim/scenario/protocol/without-mutant.ts";
 import type { Override } from "../../sim/scenario/reading/overrides.ts";
 import type { Scenario } from "../../sim/scenario/scenario.ts";
@@ -71,15 +71,24 @@ function mutantsOf({ protocol, source }: Scenario): MutantShown[] {
 }
 
 function withChange(original: Scenario, change: Change, originalName: string, checked: readonly string[]): Changed {
-  const name = nameAfter(change, original, originalName);
-  const overrides = [{ path: "name", value: JSON.stringify(name) }, ...overridesOf(change, original)];
-  const source = sourceAfter(change, original);
-  const load = (times: readonly Override[]): Scenario =>
-    scenarioFrom(source, { name, seed: original.world.seed, overrides: [...overrides, ...times] });
+  const loaderOf =
+    (source: string, name: string, overrides: readonly Override[] = []) =>
+    (times: readonly Override[]): Scenario => {
+      const naming = { path: "name", value: JSON.stringify(name) };
+      return scenarioFrom(source, { name, seed: original.world.seed, overrides: [naming, ...overrides, ...times] });
+    };
+  const changedLoader = (name: string) => loaderOf(sourceAfter(change, original), name, overridesOf(change, original));
 
+  const name = nameAfter(change, original, originalName);
   // A fix is a complete scenario, with its own times and checks.
-  const changed = change.type === "fix" ? load([]) : withTimeForChecks(original, checked, load);
-  return { name, source: changed.source };
+  const times = change.type === "fix" ? undefined : timeForChecks(original, checked, changedLoader(name));
+  if (times === undefined) return { name, source: changedLoader(name)([]).source };
+
+  const baselineName = `lengthened to ${formatDuration(times.durationNs)} · ${originalName}`;
+  const baseline = lengthened(original, times, loaderOf(original.source, baselineName));
+  const longerName = nameAfter(change, original, baselineName);
+  const { source } = lengthened(original, times, changedLoader(longerName));
+  return { name: longerName, source, baseline: { name: baselineName, source: baseline.source } };
 }
 
 /** A name lists the changes, the latest first: `seed 7 from 2s · leader-isolated`. */

@@ -31,15 +31,26 @@ export function commonGround(a: Trace, b: Trace): CommonGround {
   // case the final sources are compared.
   const sourceField = a.header.undrawn !== undefined && b.header.undrawn !== undefined ? "undrawn" : "source";
   const [first, second] = [a, b].map(({ header }) => settingsOf(header[sourceField]!, header));
+  const differences = differencesOf(first, second, "");
+  const extraFaults = faultsOnlyIn(second!["faults"], first!["faults"]);
+  const onlyAddsFaults =
+    differences.length === 1 &&
+    extraFaults.length > 0 &&
+    faultsOnlyIn(first!["faults"], second!["faults"]).length === 0;
   return {
-    differences: differencesOf(first, second, ""),
+    differences,
+    addsFault: onlyAddsFaults && extraFaults.every((fault) => !("heal" in mappingOf(fault))),
     added: { a: missingChecks(a, b), b: missingChecks(b, a) },
   };
 }
 
-function settingsOf(source: string, { protocol, seed }: TraceHeader): object {
+function settingsOf(source: string, { protocol, seed }: TraceHeader): Record<string, unknown> {
   const written = Object.entries(mappingOf(plainData(source))).filter(([key]) => !DESCRIPTIVE.includes(key));
   return { ...Object.fromEntries(written), protocol, seed };
+}
+
+function faultsOnlyIn(faults: unknown, others: unknown): unknown[] {
+  return [faults ?? []].flat().filter((fault) => ![others].flat().some((other) => equal(other, fault)));
 }
 
 /** Compares two settings recursively. Lists are compared as a whole, except the list of faults. */
@@ -51,13 +62,9 @@ function differencesOf(a: unknown, b: unknown, path: string): SettingDifference[
     return typeof value === "object" ? flowText(value) : String(value);
   };
   if (path === "faults") {
-    const faultsOfA = [a ?? []].flat();
-    const faultsOfB = [b ?? []].flat();
-    const onlyIn = (faults: unknown[], others: unknown[]): string => {
-      const extra = faults.filter((fault) => !others.some((other) => equal(other, fault)));
-      return extra.map(textOf).join(", ") || "none";
-    };
-    return [{ path: "extra faults", a: onlyIn(faultsOfA, faultsOfB), b: onlyIn(faultsOfB, faultsOfA) }];
+    const onlyIn = (faults: unknown, others: unknown): string =>
+      faultsOnlyIn(faults, others).map(textOf).join(", ") || "none";
+    return [{ path: "extra faults", a: onlyIn(a, b), b: onlyIn(b, a) }];
   }
 
   const isLeaf = (value: unknown): boolean =>

@@ -1,6 +1,7 @@
 /**
- * Lengthens a changed scenario, so that no check of the original runs out of time. For example, a run of 10s has
- * `converged: { within: 1s }`, and the change adds a crash from 9.2s to 10.2s. The changed run then lasts 11.2s.
+ * Lengthens a scenario and its changed version alike, so that no check of the original runs out of time. For example, a
+ * run of 10s has `converged: { within: 1s }`, and the change adds a crash from 9.2s to 10.2s. Both runs then last
+ * 11.2s.
  */
 import { settlingTimeOf } from "../../protocol/invariants/settling.ts";
 import type { FaultConfig } from "../../world/config.ts";
@@ -10,9 +11,10 @@ import type { Override } from "../reading/overrides.ts";
 import type { Scenario } from "../scenario.ts";
 import { formatDuration } from "../values/quantities.ts";
 import { READING } from "../workload/workload.ts";
+import { limitsOnOriginalWorkload } from "./original-limits.ts";
 
-/** Loads the changed scenario, with these further settings. */
-type LoadChanged = (settings: readonly Override[]) => Scenario;
+/** Loads a scenario, with these further settings. */
+type LoadWith = (settings: readonly Override[]) => Scenario;
 
 interface RunTimes {
   /** When the workload ends. */
@@ -20,34 +22,51 @@ interface RunTimes {
   readonly durationNs: number;
 }
 
-/** Added to a scenario that the loader rejects, only to read its faults and deadlines. It is never run. */
-const AMPLE_NS = 24 * 3600e9;
+/** A scenario that the loader rejects with this much more time has another error. */
+const MOST_ADDED_NS = 24 * 3600e9;
 
 /**
- * The changed scenario, lengthened if it needs more time than the original did and has. `checked` names the guarantees
- * that the original run checked. The others get no time, because they would have nothing to be compared with.
+ * The times of both runs, or undefined if the changed scenario needs no more time than the original did and has.
+ * `checked` names the guarantees that the original run checked. The others get no time, because they would have nothing
+ * to be compared with.
  */
-export function withTimeForChecks(original: Scenario, checked: readonly string[], load: LoadChanged): Scenario {
+export function timeForChecks(original: Scenario, checked: readonly string[], load: LoadWith): RunTimes | undefined {
   const { duration, workload } = original.world;
   const before = timesNeeded(original, original, checked);
   const after = timesNeeded(loadWithAmpleTime(original, load), original, checked);
 
   const needsWorkload = after.untilNs > before.untilNs;
   const needsDuration = after.durationNs > Math.max(before.durationNs, duration);
-  if (!needsWorkload && !needsDuration) return load([]);
+  if (!needsWorkload && !needsDuration) return undefined;
 
-  const untilNs = needsWorkload ? after.untilNs : workload.until;
-  return load(settingsFor({ untilNs, durationNs: Math.max(after.durationNs, duration) }, original));
+  return { untilNs: needsWorkload ? after.untilNs : workload.until, durationNs: Math.max(after.durationNs, duration) };
 }
 
-function loadWithAmpleTime(original: Scenario, load: LoadChanged): Scenario {
-  try {
-    return load([]);
-  } catch (error) {
-    if (!(error instanceof InputError)) throw error;
-    const untilNs = original.world.duration + AMPLE_NS;
-    return load(settingsFor({ untilNs, durationNs: untilNs + AMPLE_NS }, original));
+/** Loads the original scenario or a changed one with these times. */
+export function lengthened(original: Scenario, times: RunTimes, load: LoadWith): Scenario {
+  const settings = settingsFor(times, original);
+  const longer = load(settings);
+  const hasMoreOperations = longer.world.workload.until > original.world.workload.until;
+  return hasMoreOperations ? load([...settings, ...limitsOnOriginalWorkload(longer, original)]) : longer;
+}
+
+/**
+ * The result is never run: it only shows the change's faults and deadlines. Time is added in doubling steps, because
+ * far too much of it would exceed the limit on operations.
+ */
+function loadWithAmpleTime(original: Scenario, load: LoadWith): Scenario {
+  const { duration } = original.world;
+  let firstError: InputError | undefined;
+  for (let addedNs = 0; addedNs <= Math.max(duration, MOST_ADDED_NS); addedNs = 2 * addedNs || duration) {
+    const times = { untilNs: duration + addedNs, durationNs: duration + 2 * addedNs };
+    try {
+      return load(addedNs === 0 ? [] : settingsFor(times, original));
+    } catch (error) {
+      if (!(error instanceof InputError)) throw error;
+      firstError ??= error;
+    }
   }
+  throw firstError;
 }
 
 function timesNeeded(scenario: Scenario, original: Scenario, checked: readonly string[]): RunTimes {

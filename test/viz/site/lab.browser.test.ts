@@ -25,36 +25,38 @@ workload: { rate: ${rate}/s, until: 4s }
 faults: [{ at: 2s, for: 3s, isolate: n1 }]
 expect: { converged: { within: 20ms } }`;
 
-browserTest(
-  "What if keeps a failing check, lists the longer run, and follows the run that it changed",
-  async (page) => {
-    await page.goto(await serveViewer({}));
-    await drop(page, "s.yaml", register(10));
-    await page.waitForSelector(".clock");
-    await drop(page, "s.yaml", register(20));
-    const tabs = page.locator(".run-tab strong");
-    await expect.poll(() => tabs.allTextContents()).toEqual(["s", "s (2)"]);
+browserTest("What if keeps a failing check, lengthens both runs, and follows the run that it changed", async (page) => {
+  await page.goto(await serveViewer({}));
+  await drop(page, "s.yaml", register(10));
+  await page.waitForSelector(".clock");
+  await drop(page, "s.yaml", register(20));
+  const tabs = page.locator(".run-tab strong");
+  await expect.poll(() => tabs.allTextContents()).toEqual(["s", "s (2)"]);
 
-    // An error goes when the form changes.
-    await search(page, "9.2s");
-    await page.click(".what-if summary");
-    await page.selectOption(".what-if-option select[aria-label=Option]", "gossipPeriod");
-    await page.fill(".what-if-option input", "banana");
-    await page.press(".what-if-option input", "Enter");
-    await page.waitForSelector(".what-if .menu-note:has-text('banana')");
-    await page.selectOption(".what-if-option select[aria-label=Option]", { index: 1 });
-    expect(await page.textContent(".what-if")).not.toContain("banana");
+  // An error goes when the form changes.
+  await search(page, "9.2s");
+  await page.click(".what-if summary");
+  await page.selectOption(".what-if-option select[aria-label=Option]", "gossipPeriod");
+  await page.fill(".what-if-option input", "banana");
+  await page.press(".what-if-option input", "Enter");
+  await page.waitForSelector(".what-if .menu-note:has-text('banana')");
+  await page.selectOption(".what-if-option select[aria-label=Option]", { index: 1 });
+  expect(await page.textContent(".what-if")).not.toContain("banana");
 
-    await page.click(".what-if .menu-item:has-text('Crash')");
-    await page.waitForSelector(".compare-clock");
-    await drawn(page);
-    expect(await tabs.allTextContents()).toEqual(["s", "s (2)", expect.stringMatching(/crashes at 9.2s$/)]);
-    expect(await page.textContent(".workspace")).toContain(
-      "The change did not help: the violation of converged came before it.",
-    );
-    expect(await page.textContent(".workspace")).toMatch(/duration.*10s.*10\.220000001s/);
-  },
-);
+  await page.click(".what-if .menu-item:has-text('Crash')");
+  await page.waitForSelector(".compare-clock");
+  await drawn(page);
+  expect(await tabs.allTextContents()).toEqual([
+    "s",
+    "s (2)",
+    "lengthened to 10.2s",
+    expect.stringMatching(/crashes at 9.2s$/),
+  ]);
+  expect(await page.textContent(".workspace")).toContain(
+    "The fault made no clear difference: the violation of converged came before it.",
+  );
+  expect(await page.textContent(".compare-settings")).toMatch(/^The runs differ in extra faults: [^;]*$/);
+});
 
 browserTest("Enter wraps around to the first match, and a stale read shows its own key", async (page) => {
   await page.goto(await serveViewer({}));
@@ -89,4 +91,28 @@ browserTest("an experiment's command names its download, and a curve opens a run
   await page.locator(".over-time [data-cell='1'] path").last().dispatchEvent("click");
   await expect.poll(() => page.textContent(".run-tab.is-open")).toContain("5");
   await page.waitForSelector(".clock");
+});
+
+browserTest("the editor marks the seeds of an earlier text, and gives way to a dropped file", async (page) => {
+  await page.goto(await serveViewer({}));
+  await drop(page, "s.yaml", register(10));
+  await page.click(".header-actions .menu summary");
+  await page.click(".menu-item:has-text('Edit this scenario')");
+  await page.getByLabel("Number of seeds").fill("1");
+  await page.getByRole("button", { name: "Run seeds" }).click();
+  await page.locator(".hunt-told", { hasText: /^1 run: / }).waitFor();
+  expect(await page.isVisible(".hunt-outdated")).toBe(false);
+
+  const text = await page.inputValue(".editor-field");
+  await page.fill(".editor-field", text.replace("20ms", "2s"));
+  expect(await page.isVisible(".hunt-outdated")).toBe(true);
+  await page.fill(".editor-field", text);
+  expect(await page.isVisible(".hunt-outdated")).toBe(false);
+
+  await drop(page, "x.sweep.md", "# A sweep\n\n| metric | a |\n| --- | --- |\n| availability | 100% |\n");
+  await page.getByText("x.sweep.md is a Markdown report").waitFor();
+  expect(await page.isVisible(".bench")).toBe(false);
+  await page.keyboard.press("Escape");
+  await drop(page, "pod.yaml", "apiVersion: v1\nkind: Pod\nmetadata: { name: web }\n");
+  await page.getByText("pod.yaml is a Kubernetes manifest").waitFor();
 });

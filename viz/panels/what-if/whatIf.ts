@@ -17,7 +17,7 @@ import {
   withoutMutant,
   type Choice,
 } from "../../model/navigation/whatIf.ts";
-import type { Change, Changed, OptionShown, ScenarioText } from "../../model/wire.ts";
+import type { BranchText, Change, Changed, OptionShown, ScenarioText } from "../../model/wire.ts";
 import type { Panel, View } from "../../view.ts";
 import { menu } from "../menu.ts";
 import { showFiles } from "./whatIfFiles.ts";
@@ -25,7 +25,7 @@ import { mutantForm } from "../../step/mutant.ts";
 
 export interface WhatIfActions {
   /** Runs a changed scenario, and shows both runs side by side at the point where they diverge. */
-  branch(scenario: ScenarioText): void;
+  branch(scenario: BranchText): void;
   saveText(scenario: ScenarioText): void;
 }
 
