@@ -30,6 +30,8 @@ const DETAILS_MS = 160;
 const TEXT_MS = 64;
 /** A page that was hidden goes on from where it was, not from where the clock is. */
 const LONGEST_FRAME_MS = 100;
+/** If the worker is further behind than this, the panes that need it say that they are loading, and Play waits. */
+const LOADING_MS = 150;
 
 /** Their size changes with a splitter or a tab. */
 const RESIZED = ".timeline, .timeline-scroll, .overview, .cluster-body, .state, .seen";
@@ -175,12 +177,13 @@ export class Viewer implements View {
     if (!this.#isAllStale && !this.session.playing) return this.#onWindow.forEach((panel) => panel.update());
     this.#isAllStale = false;
     if (this.session.playing) {
-      this.session.advance(elapsed);
+      if (!this.#isLoading) this.session.advance(elapsed);
       this.#invalidate();
     }
     const isRushing = this.#rush.at(this.session.event, now) && !this.session.playing && !this.run.pages.isWhole;
     this.element.classList.toggle("is-rushing", isRushing);
     if (!isRushing) this.#askWorker(now);
+    this.#followWorker();
     this.run.pages.pause(isRushing);
     for (const panel of this.#panels) panel.update();
     this.panes.update();
@@ -193,6 +196,20 @@ export class Viewer implements View {
       this.#textsAt = now;
       for (const panel of this.#texts) panel.update();
     }
+  }
+
+  get #isLoading(): boolean {
+    return Math.max(this.#latestShown.waitedMs ?? 0, this.#latestDetails.waitedMs ?? 0) > LOADING_MS;
+  }
+
+  /** The worker answers in order, so it may work ahead only when the screen needs nothing from it. */
+  #followWorker(): void {
+    const isLoading = this.#isLoading;
+    this.element.classList.toggle("is-loading", isLoading);
+    const isWaiting = (this.#latestShown.waitedMs ?? this.#latestDetails.waitedMs) !== undefined;
+    if (!isWaiting) this.session.prepareNextSteps();
+    // A reply brings a new frame, but the passing of time does not.
+    else if (!isLoading) this.#invalidate();
   }
 
   #askWorker(now: number): void {

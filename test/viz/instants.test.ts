@@ -28,14 +28,18 @@ test("search reads back what any pane prints", () => {
     fc.property(milliseconds, (ms) => {
       const timeNs = ms * 1e6;
       for (const text of [formatInstant(timeNs), momentText(timeNs), tickText(timeNs, 1e6), secondsText(timeNs)]) {
-        expect(targetOf(text), text).toEqual({ timeNs });
+        expect(targetOf(text), text).toMatchObject({ timeNs });
       }
     }),
   );
 });
 
 test("search reads days, as a scenario does", () => {
-  expect(["20d", "1.5d", "20x"].map(targetOf)).toEqual([{ timeNs: 20 * DAY_NS }, { timeNs: 1.5 * DAY_NS }, undefined]);
+  expect(["20d", "1.5d", "20x"].map(targetOf)).toMatchObject([
+    { timeNs: 20 * DAY_NS },
+    { timeNs: 1.5 * DAY_NS },
+    undefined,
+  ]);
 });
 
 test.each([

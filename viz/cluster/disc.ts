@@ -3,6 +3,9 @@ import { s, setAttribute } from "../dom.ts";
 import { voteDots } from "../drawing/votes.ts";
 import type { NodeStatus } from "../model/narrative/story.ts";
 
+/** From a disc to the dots of its votes, in pixels. */
+export const VOTES_AWAY = 10;
+
 export interface DiscLook {
   readonly radius: number;
   readonly status: NodeStatus;
@@ -44,7 +47,7 @@ export class NodeDisc {
     setAttribute(this.#timer, "r", String(timerLeft === undefined ? 0 : radius + 5));
     setAttribute(this.#timer, "stroke-dasharray", `${(100 * (timerLeft ?? 0)).toFixed(1)} 100`);
     setAttribute(this.#disc, "r", String(radius));
-    const votesAt = radius + (timerLeft === undefined ? 10 : 14);
+    const votesAt = radius + VOTES_AWAY + (timerLeft === undefined ? 0 : 4);
     for (const [at, path] of this.#votes.entries()) setAttribute(path, "d", voteDots(votes, at === 1, votesAt));
     setAttribute(this.#name, "style", nameSize === 0 ? "display: none" : `font-size: ${nameSize.toFixed(1)}px`);
   }

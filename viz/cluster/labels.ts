@@ -14,6 +14,8 @@ const BANDS = [
   [30, 50, 66],
   [80, 100, 125],
 ];
+/** For an arrow's name, which may cross no other arrow. */
+const FARTHEST_BAND = [40, 58, 90, 112, 150, 180];
 /** Sixteen directions from the subject, in order of preference: horizontal first, and diagonal last. */
 const ANGLES = [0, 8, 1, 7, 15, 9, 12, 4, 2, 6, 14, 10, 3, 5, 13, 11].map((step) => (step * Math.PI) / 8);
 
@@ -36,6 +38,7 @@ export function labelNear(
   kind: string,
   others: readonly Spot[] = [],
   bands = BANDS,
+  mayCross = true,
 ): SVGElement[] {
   const outward = subject.x < space.bounds.right / 2 - 1 ? -1 : 1;
   for (const band of bands) {
@@ -63,7 +66,7 @@ export function labelNear(
       // The nearest band has no leader line, so a label there must be closer to its subject than to the others.
       const isClear = (at: Spot): boolean =>
         band !== BANDS[0] || others.every((other) => distance(at, other) > distance(at, subject) + 6);
-      const at = space.take(centres.filter(isClear), width, height, attempt > 1);
+      const at = space.take(centres.filter(isClear), width, height, mayCross && attempt > 1);
       if (at === undefined) continue;
 
       const rows = lines.map((line, row) => s("tspan", { x: at.x, y: at.y - height / 2 + LINE * row + 11.5 }, line));
@@ -92,7 +95,7 @@ export function labelOn(text: string, from: Spot, to: Spot, space: LabelSpace, k
   const width = textWidth(text, SIZE, 600) + 4;
   const spots = [0.5, 0.4, 0.6, 0.3, 0.7].map((share) => along(from, to, share));
   const at = others.take(spots, width, LINE, false);
-  if (at === undefined) return labelNear(text, spots[0]!, space, kind, [], BANDS.slice(1));
+  if (at === undefined) return labelNear(text, spots[0]!, space, kind, [], [...BANDS.slice(1), FARTHEST_BAND], false);
   space.taken.push(others.taken.at(-1)!);
   return [s("text", { class: `cluster-label ${kind}`, x: at.x, y: at.y + 4 }, text)];
 }

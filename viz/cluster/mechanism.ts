@@ -27,6 +27,23 @@ import { labelOn } from "./labels.ts";
 const ARROWS_UP_TO = 12;
 const MOST_NAMES = 4;
 
+/**
+ * Reserves the room of all arrows and marks, even those still to come, so that labels keep their places during a step.
+ */
+export function reserveMechanism({ messages }: Mechanism, run: View["run"], places: Places, space: LabelSpace): void {
+  for (const message of messages) {
+    const [from, to] = endsOf(message, run, places);
+    const hasArrow = message.role !== "round" || run.nodes.length <= ARROWS_UP_TO;
+    const tickAt = along(from, hasArrow ? to : places.centre, 0, 7);
+    if (message.grants !== undefined) space.taken.push(rectangleAt(tickAt, 15));
+    if (!hasArrow) continue;
+
+    space.lines.push([from, to]);
+    // Its head, or the cross of a dropped message.
+    space.taken.push(rectangleAt(along(from, to, 1, -4), 10));
+  }
+}
+
 /** The arrows, ticks and labels at the current event. Messages on the causal path get their labels first. */
 export function mechanismMarks(
   { messages }: Mechanism,

@@ -8,8 +8,10 @@ import type { Point } from "../model/layout/cluster.ts";
 import { termToken } from "../model/layout/palette.ts";
 import { statusWords, type Span } from "../model/narrative/story.ts";
 import { NAME_SIZE, ROLE_SIZE, roleTexts, roleWords, statusSentence } from "../panels/cluster/clusterWords.ts";
-import { NodeDisc } from "./disc.ts";
-import { rectangleAt, type Rectangle } from "../../sim/explain/figure/shapes.ts";
+import { voteSpots } from "../drawing/votes.ts";
+import { NodeDisc, VOTES_AWAY } from "./disc.ts";
+import type { LabelledDisc } from "./dodge.ts";
+import { rectangleAt, type Rectangle, type Spot } from "../../sim/explain/figure/shapes.ts";
 import { labelBox } from "./ring.ts";
 import { textWidth } from "../theme.ts";
 
@@ -67,6 +69,7 @@ export class NodeMark {
   #drawnTop = 0;
   readonly #labels = s("g");
   #look!: NodeLook;
+  #offset: Spot | undefined = { x: 0, y: 0 };
   readonly #inboxGround = s("path", { class: "node-inbox-ground" });
   readonly #inbox = s("text", { class: "node-inbox", "text-anchor": "middle" });
 
@@ -104,7 +107,6 @@ export class NodeMark {
       isViolated = false,
       nameSize,
       votes,
-      shift = 0,
       waiting = 0,
       timerLeft,
     } = look;
@@ -121,7 +123,7 @@ export class NodeMark {
     });
 
     this.#look = look;
-    setAttribute(this.#labels, "transform", `translate(${shift.toFixed(1)} 0)`);
+    this.moveLabels(this.#offset);
     let y = look.isAbove ? -radius - 9 - heightOf(look) : radius + (timerLeft === undefined ? 3 : 5);
     for (const part of ["name", "role", "progress"] as const) {
       setText(this.#labelTexts[part], look[part]);
@@ -138,18 +140,43 @@ export class NodeMark {
     setAttribute(this.group, "aria-pressed", String(isSelected));
   }
 
-  /** The rectangles that its disc and its labels occupy. Valid only after `draw`. */
-  get footprint(): Rectangle[] {
+  /** Moves the labels from their usual place. Undefined hides them. Valid only after `draw`, as are the getters. */
+  moveLabels(offset: Spot | undefined): void {
+    this.#offset = offset;
+    const x = (this.#look.shift ?? 0) + (offset?.x ?? 0);
+    setAttribute(this.#labels, "transform", `translate(${x.toFixed(1)} ${(offset?.y ?? 0).toFixed(1)})`);
+    setAttribute(this.#labels, "opacity", offset === undefined ? "0" : undefined);
+  }
+
+  /** Its disc, and the usual place of its labels. */
+  get outline(): LabelledDisc {
     const { place, radius, isAbove = false, shift = 0, name, role, progress, figure } = this.#look;
     const width = Math.max(
       textWidth(name, NAME_SIZE, 650),
       ...[role, progress].map((text) => textWidth(text, ROLE_SIZE, 600)),
       ...figure.map((line) => line.width),
     );
-    if (width === 0) return [rectangleAt(place, 2 * radius)];
-
     const size = { width, height: heightOf(this.#look) + 3 };
-    return [rectangleAt(place, 2 * radius + 6), labelBox({ ...place, x: place.x + shift }, radius, size, isAbove)];
+    const block = width === 0 ? undefined : labelBox({ ...place, x: place.x + shift }, radius, size, isAbove);
+    return { place, radius, block };
+  }
+
+  /** The rectangles of the dots that count a candidate's votes. */
+  get voteBoxes(): Rectangle[] {
+    const { place, radius, votes } = this.#look;
+    return voteSpots(votes.length, radius + VOTES_AWAY).map(({ x, y }) =>
+      rectangleAt({ x: place.x + x, y: place.y + y }, 8),
+    );
+  }
+
+  /** The rectangles that its disc and its labels occupy. */
+  get footprint(): Rectangle[] {
+    const { place, radius, block } = this.outline;
+    if (block === undefined || this.#offset === undefined) return [rectangleAt(place, 2 * radius)];
+
+    const { x, y } = this.#offset;
+    const moved = { left: block.left + x, right: block.right + x, top: block.top + y, bottom: block.bottom + y };
+    return [rectangleAt(place, 2 * radius + 6), moved];
   }
 
   /** The accessible name. It starts with the visible text, for voice control, and adds what only shapes show. */

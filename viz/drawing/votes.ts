@@ -42,12 +42,17 @@ export function votesAt(node: number, names: readonly string[], nodes: readonly 
   return prefixes.map((prefix) => votesIn(prefix, node, names, nodes)).find((votes) => votes !== NONE) ?? NONE;
 }
 
-/** An SVG path with a dot for each vote that is, or is not, granted, on an arc to the left of a node. */
-export function voteDots(granted: readonly boolean[], isGranted: boolean, radius: number): string {
-  const dots = granted.map((vote, at) => {
-    const angle = (at - (granted.length - 1) / 2) * Math.min(10 / radius, (2 * Math.PI) / granted.length);
-    const start = `M${(-radius * Math.cos(angle) - 3.5).toFixed(1)} ${(radius * Math.sin(angle)).toFixed(1)}`;
-    return vote === isGranted ? `${start}a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0 -7 0` : "";
+/** Where the dots of so many votes are: on an arc to the left of a node, which is at the origin. */
+export function voteSpots(count: number, radius: number): { x: number; y: number }[] {
+  return Array.from({ length: count }, (_, at) => {
+    const angle = (at - (count - 1) / 2) * Math.min(10 / radius, (2 * Math.PI) / count);
+    return { x: -radius * Math.cos(angle), y: radius * Math.sin(angle) };
   });
-  return dots.join("");
+}
+
+/** An SVG path with a dot for each vote that is, or is not, granted. */
+export function voteDots(granted: readonly boolean[], isGranted: boolean, radius: number): string {
+  const dots = voteSpots(granted.length, radius).filter((_, at) => granted[at] === isGranted);
+  const circle = "a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0 -7 0";
+  return dots.map(({ x, y }) => `M${(x - 3.5).toFixed(1)} ${y.toFixed(1)}${circle}`).join("");
 }

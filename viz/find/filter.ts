@@ -163,7 +163,7 @@ export class Filter {
     }
   }
 
-  /** Adds what the worker needs for a word: the events of a node's faults, or the spans of a term. */
+  /** Adds what the worker needs for a word: the events of a node's faults or of a text's steps, or a term's spans. */
   #sought(word: Word): SoughtWord {
     const { endpoints, story } = this.#run;
     if (word.field === "node") {
@@ -171,6 +171,11 @@ export class Filter {
         nodes.some((node) => word.values.includes(endpoints[node] as string)),
       );
       return { ...word, faults: matchingFaults.flatMap(({ begin, end }) => [begin, end]) };
+    }
+    if (word.field === "text") {
+      const text = word.values.join(" ").toLowerCase();
+      const steps = story.summary?.steps.filter((step) => step.text.toLowerCase().includes(text)) ?? [];
+      return { ...word, steps: steps.map(({ event }) => event) };
     }
     if (word.field !== "term") return word;
     const spans = story.spans.flat().filter(({ term }) => word.values.includes(String(term)));

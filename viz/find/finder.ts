@@ -16,7 +16,7 @@ import type { Session } from "../model/navigation/session.ts";
 import { Bookmarks } from "./bookmarks.ts";
 import { Filter } from "./filter.ts";
 import { LitWay } from "./litWay.ts";
-import { targetOf } from "./target.ts";
+import { eventPrintedAt, targetOf } from "./target.ts";
 
 const MAX_UNDOABLE_JUMPS = 50;
 /** The margin around the causal path is the larger of these shares of its length and of the present window. */
@@ -76,7 +76,12 @@ export class Finder {
     if ("event" in target) {
       if (target.event >= count) return `The last event of this run is #${count - 1}`;
       this.goTo(target.event);
-    } else {
+      return undefined;
+    }
+
+    const printed = eventPrintedAt(this.#run, target);
+    if (printed !== undefined) this.goTo(printed);
+    else {
       if (target.timeNs > endNs) return `This run ends at ${formatInstant(endNs, [target.timeNs])}`;
       this.goTo(this.#run.eventAt(target.timeNs));
       this.#session.goToTime(target.timeNs);

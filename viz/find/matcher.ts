@@ -1,5 +1,6 @@
 /** Tests whether an event matches a search. Each word of the search becomes a test, and all tests must pass. */
 import { describeEvent, type Words } from "../../sim/explain/event.ts";
+import { ELECTED, PROMOTED, withinPart } from "../../sim/record/leaders.ts";
 import type { TraceEvent, TraceHeader } from "../../sim/trace/event.ts";
 import type { Sought, SoughtWord } from "./wire.ts";
 
@@ -7,6 +8,14 @@ type Test = (event: TraceEvent) => boolean;
 
 /** The kinds of events whose peer is the receiver. In all others, the peer is the sender. */
 const KINDS_AT_SENDER: ReadonlySet<string> = new Set(["send", "duplicate", "corrupt", "wait"]);
+
+/** What the steps call these events. Not every such event is a step, and the words must find all of them. */
+const STEP_WORDS: ReadonlyMap<string, string> = new Map([
+  [ELECTED, "is elected leader"],
+  [PROMOTED, "is promoted to primary"],
+  ["leader.stepped-down", "steps down"],
+  ["primary.stepped-down", "steps down"],
+]);
 
 /** Whether the search needs the events' data: for their descriptions, or for the keys of transactions. */
 export const needsData = ({ words }: Sought): boolean => words.some(({ field }) => field === "text" || field === "key");
@@ -20,7 +29,9 @@ export function matcherOf({ words }: Sought, header: TraceHeader, vocabulary: Wo
   let sentence: { readonly id: number; readonly text: string } | undefined;
   const sentenceOf = (event: TraceEvent): string => {
     if (sentence?.id !== event.id) {
-      sentence = { id: event.id, text: describeEvent(event, header, vocabulary).toLowerCase() };
+      const asStep = event.kind === "emit" ? STEP_WORDS.get(withinPart(event.name)) : undefined;
+      const text = describeEvent(event, header, vocabulary).toLowerCase();
+      sentence = { id: event.id, text: asStep === undefined ? text : `${text}\n${asStep}` };
     }
     return sentence.text;
   };
@@ -39,7 +50,7 @@ export function matcherOf({ words }: Sought, header: TraceHeader, vocabulary: Wo
 
 /** The test for one word, without its negation. */
 function testOf(word: SoughtWord, endpoints: readonly string[], sentenceOf: (event: TraceEvent) => string): Test {
-  const { field, spans = [] } = word;
+  const { field, spans = [], steps = [] } = word;
   const faults = new Set(word.faults);
   const values = new Set(word.values);
   const endpointNumbers = new Set(word.values.map((name) => endpoints.indexOf(name)));
@@ -62,7 +73,7 @@ function testOf(word: SoughtWord, endpoints: readonly string[], sentenceOf: (eve
       return testOfKeys(values);
     case "text": {
       const text = word.values.join(" ").toLowerCase();
-      return (event) => sentenceOf(event).includes(text);
+      return (event) => steps.includes(event.id) || sentenceOf(event).includes(text);
     }
   }
 }

@@ -14,6 +14,8 @@ export interface SoughtWord extends Word {
   readonly spans?: readonly (readonly [node: number, from: number, until: number])[];
   /** For nodes, the events at which their faults began and ended. */
   readonly faults?: readonly number[];
+  /** For text, the events of the steps that contain it. */
+  readonly steps?: readonly number[];
 }
 
 /** A request to the worker. `search` numbers the search, and a request with a new number ends the previous one. */

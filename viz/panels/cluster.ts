@@ -20,7 +20,7 @@ import { MessageDots, showsMechanism } from "./clusterMessages.ts";
 import { ClusterNodes } from "./cluster/clusterNodes.ts";
 import { clusterLegend, legendButton } from "./legend.ts";
 import { LabelSpace, type Rectangle } from "../../sim/explain/figure/shapes.ts";
-import { mechanismMarks } from "../cluster/mechanism.ts";
+import { mechanismMarks, reserveMechanism } from "../cluster/mechanism.ts";
 import { arrangeRing, ringOrder } from "../cluster/ring.ts";
 import { openStep } from "../step/replay.ts";
 
@@ -151,20 +151,27 @@ class ClusterPanel implements Panel {
     const faults = visibleFaults(run, session.event);
     const labels = faults.length > 0 && !session.playing ? [session.event, shown?.event, shown?.drawing?.key] : [];
     const struck = faults.map(({ nodes }) => nodes.length);
-    const groundFor = `${this.#placedFor} ${String(shown?.drawing?.links)} ${session.selectedNode} ${struck} ${labels}`;
+    const mechanism = showsMechanism(this.#view) ? session.folded : undefined;
+    const reserved = new LabelSpace({ left: 2, top: places.top, right: places.width - 2, bottom: places.height },
+      [...this.#clients.footprints(places), ...this.#corners()]);
+    if (mechanism) reserveMechanism(mechanism, run, places, reserved);
+    this.#nodes.clearLabels(reserved);
+    const occupied = faults.length > 0 ? JSON.stringify([this.#nodes.footprints(places), reserved]) : "";
+    const groundFor = [this.#placedFor, shown?.drawing?.links, session.selectedNode, struck, labels, occupied]
+      .join(" ");
     const footprints = () => [...this.#nodes.footprints(places), this.#clients.footprints(places), this.#corners()];
     if (this.#moving !== undefined || groundFor !== this.#groundFor) {
       // Drawn once more after the last step of a move.
       this.#groundFor = this.#moving === undefined ? groundFor : "";
-      this.#ground.draw(places, this.#sections, faults, footprints(), shown?.drawing, session.selectedNode);
+      this.#ground.draw(places, this.#sections, faults, footprints(), reserved, shown?.drawing, session.selectedNode);
     }
-    const mechanism = showsMechanism(this.#view) ? session.folded : undefined;
+    this.element.classList.toggle("shows-mechanism", mechanism !== undefined);
     const causesFor = [groundFor, mechanism?.event, session.event, session.timeNs, session.playing, shown?.event,
       shown?.drawing?.key, run.pages.arrivals].join(" ");
     if (this.#moving === undefined && causesFor === this.#causesFor) return;
     this.#causesFor = this.#moving === undefined ? causesFor : "";
     const { bounds, taken, lines } = this.#ground.space;
-    const space = new LabelSpace(bounds, [...taken, ...footprints().flat()], lines);
+    const space = new LabelSpace(bounds, [...taken, ...footprints().flat(), ...reserved.taken], lines);
     this.#causes.replaceChildren(...(mechanism ? mechanismMarks(mechanism, this.#view, places, space) : []));
     this.#dots.drawNow(places, space);
   }

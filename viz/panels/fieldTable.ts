@@ -5,7 +5,7 @@ import { h, setAttribute, setText } from "../dom.ts";
 import { inNodeOrder } from "../model/layout/nodeOrder.ts";
 import type { FieldShown } from "../model/wire.ts";
 import type { StateView } from "../view.ts";
-import { violatedAt } from "../model/narrative/evidence.ts";
+import { clockTextAt, isViolatedAt } from "../model/narrative/evidence.ts";
 import { fitKeys, NodeHeads, type StateTable } from "./stateTable.ts";
 import { plainText } from "../model/layout/plainText.ts";
 
@@ -14,11 +14,16 @@ export class FieldTable implements StateTable {
   readonly #view: StateView;
   readonly #heads: NodeHeads;
   readonly #rows: { readonly field: string; readonly cells: readonly HTMLElement[] }[];
+  readonly #clockCells: readonly HTMLElement[];
+  readonly #clockRow: HTMLElement;
 
   constructor(view: StateView) {
     this.#view = view;
     this.#heads = new NodeHeads(view);
     this.#rows = view.run.story.fields.map(({ name }) => ({ field: name, cells: view.run.nodes.map(() => h("td")) }));
+    this.#clockCells = view.run.nodes.map(() => h("td"));
+    this.#clockRow = h("tr", { class: "clock-row", hidden: true },
+      h("th", { scope: "row" }, "its clock"), ...inNodeOrder(view.run, this.#clockCells));
     this.element = h("div", { class: "record-table", style: `--nodes: ${view.run.nodes.length}` },
       h("div", { class: "table-scroll", tabindex: 0, role: "group", "aria-label": "All fields" },
         h("table", {},
@@ -26,7 +31,7 @@ export class FieldTable implements StateTable {
             ...inNodeOrder(view.run, this.#heads.cells).map((cell) => h("th", { scope: "col" }, cell)))),
           h("tbody", {}, ...this.#rows.map(({ field, cells }) =>
             h("tr", {}, h("th", { scope: "row" }, fieldLabel(field, view.run.story.header)),
-              ...inNodeOrder(view.run, cells)))),
+              ...inNodeOrder(view.run, cells))), view.run.story.summary?.clocks && this.#clockRow),
         ),
       ),
     );
@@ -40,18 +45,29 @@ export class FieldTable implements StateTable {
     scroll.scrollTop = offsetTop - scroll.clientHeight / 2;
   }
 
+  #showClocks(): void {
+    const { run, session } = this.#view;
+    run.nodes.forEach((name, node) => {
+      const text = clockTextAt(run.story, session.event, name);
+      this.#clockRow.hidden = text === undefined;
+      setText(this.#clockCells[node]!, text ?? "");
+      this.#clockCells[node]!.toggleAttribute("data-violated", isViolatedAt(run.story, session.event, name));
+    });
+  }
+
   update(): void {
     this.#heads.update();
     const { shown } = this.#view;
     if (shown === undefined) return;
     const { run, session } = this.#view;
-    const violated = violatedAt(run.story, session.event);
+    this.#showClocks();
+    const blamed = run.story.summary?.violated;
     for (const { field, cells } of this.#rows) {
       cells.forEach((cell, node) => {
         const value = shown.nodes[node]?.find((each) => each.name === field);
         this.#heads.mark(cell, node);
-        const isViolated = violated?.field === field && violated.node === run.nodes[node];
-        if (isViolated && !cell.hasAttribute("data-violated")) this.#scrollTo(cell);
+        const isViolated = isViolatedAt(run.story, session.event, run.nodes[node], field);
+        if (isViolated && field === blamed?.field && !cell.hasAttribute("data-violated")) this.#scrollTo(cell);
         cell.toggleAttribute("data-violated", isViolated);
         setText(cell, value === undefined ? "–" : shortText(value));
         setAttribute(cell, "class", value?.since === shown.event ? "is-changed" : value === undefined ? "is-missing" : "");

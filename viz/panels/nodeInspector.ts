@@ -5,6 +5,7 @@ import { countOf } from "../../sim/text/units.ts";
 import { formatValue } from "../../sim/explain/value.ts";
 import { h, icon } from "../dom.ts";
 import { plainText, sizeText } from "../model/layout/plainText.ts";
+import { clockTextAt } from "../model/narrative/evidence.ts";
 import type { Span } from "../model/narrative/story.ts";
 import type { FieldShown } from "../model/wire.ts";
 import type { StateHeader, StateView } from "../view.ts";
@@ -34,8 +35,10 @@ export function nodeParts(view: StateView, linkTo?: LinkTo): HTMLElement[] {
   const sentence = statusSentence(id, span) + roleText(span, run.story.header) + version;
   const fields = (shown?.node ?? []).map((field) => nodeField(view, field, linkTo));
   const isCrashed = span?.status === "down" && span.away === undefined && fields.length > 0;
+  const clock = clockTextAt(run.story, session.event, id);
   return [
     h("p", { class: "event-sentence" }, sentence),
+    ...(clock === undefined ? [] : [h("p", { class: "hint" }, `Its clock shows ${clock}.`)]),
     ...(span && linkTo ? [h("p", { class: "event-means" }, "since ", linkTo(span.from, ""))] : []),
     ...(withLabel(id) === id ? [] : [h("p", { class: "hint" }, withLabel(id))]),
     ...(isCrashed ? [h("p", { class: "hint" }, "These are its last values. Only what is on disk survives.")] : []),

@@ -8,6 +8,7 @@
 import { formatStepTimes } from "../../sim/text/times.ts";
 import { SERVICES } from "../../sim/trace/service-names.ts";
 import { h, setAttribute } from "../dom.ts";
+import { violatedStates } from "../model/narrative/evidence.ts";
 import { currentRow } from "../model/narrative/rows.ts";
 import type { Lifeline, SequenceRow } from "../model/narrative/story.ts";
 import type { Panes } from "../panes/panes.ts";
@@ -23,7 +24,7 @@ const spanning = (a: number, b: number): string => `grid-column: ${Math.min(a, b
 
 /** Undefined if the run has no diagram. */
 export function sequencePanel(view: View, panes: Panes): Panel | undefined {
-  const { sequence: rows, lifelines, summary } = view.run.story;
+  const { sequence: rows, lifelines } = view.run.story;
   if (rows === undefined || lifelines === undefined) return undefined;
 
   const close = h(
@@ -41,7 +42,7 @@ export function sequencePanel(view: View, panes: Panes): Panel | undefined {
   // A row shows its time only if that differs from the previous row's.
   const times = formatStepTimes(rows.map(({ timeNs }) => timeNs)).map((time, at) => (isFold(rows[at]!) ? "" : time));
   const buttons = rows.map((row, at) => rowButton(view, row, at, times[at] === times[at - 1] ? "" : times[at]!));
-  const violated = summary?.kind === "violation" ? summary.violated?.node : undefined;
+  const violated = violatedStates(view.run.story).map(({ node }) => node);
   const names = h("div", { class: "flow-names" }, ...lifelines.map((lifeline, at) => heading(lifeline, at, violated)));
   const lines = lifelines.map((_, at) => h("span", { style: `grid-column: ${lineOf(at)}` }));
   const grid = h(
@@ -51,6 +52,7 @@ export function sequencePanel(view: View, panes: Panes): Panel | undefined {
     names,
     ...buttons,
   );
+  grid.style.setProperty("--longest-time", String(Math.max(...times.map(({ length }) => length))));
   const box = h("div", { class: "sequence-box", role: "group", "aria-label": "Diagram" }, grid);
 
   let currentIndex = -1;
@@ -81,8 +83,8 @@ const isOfServices = ({ run }: View): boolean => run.story.header.protocol === S
 
 const isFold = ({ type }: SequenceRow): boolean => type === "fold";
 
-function heading({ name, detail, node }: Lifeline, at: number, violated: string | undefined): HTMLElement {
-  const kind = (node ?? name) === violated ? "flow-name is-violated" : "flow-name";
+function heading({ name, detail, node }: Lifeline, at: number, violated: readonly string[]): HTMLElement {
+  const kind = violated.includes(node ?? name) ? "flow-name is-violated" : "flow-name";
   return h(
     "span",
     { class: kind, title: detail || node, style: spanning(lineOf(at) - 1, lineOf(at) + 1) },

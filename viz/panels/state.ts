@@ -4,6 +4,7 @@ import { drawnIn } from "../drawing/drawing.ts";
 import { GRAPH_TAB } from "../drawing/graph.ts";
 import { CLIENTS_TAB, PARTITIONS_TAB } from "../drawing/partitions.ts";
 import { WORKFLOWS_TAB } from "../drawing/workflows.ts";
+import { clockTextAt } from "../model/narrative/evidence.ts";
 import { isMembership } from "../model/layout/membership.ts";
 import { ALERTS_TAB, ANOMALY_TAB, REQUESTS_TAB, TRANSACTIONS_TAB } from "../overviews/data.ts";
 import type { Panel, StateView, View } from "../view.ts";
@@ -54,6 +55,8 @@ export class StatePanel implements Panel {
   readonly #clipCutRow = cutRowClipper(this.#body, ".log-scroll, .table-scroll");
   readonly #tables = new Map<string | undefined, StateTable>();
   readonly #note = h("p", { class: "state-note" });
+  /** The table of all fields has a row instead. */
+  readonly #clocks = h("p", { class: "state-note state-clocks" });
   readonly #overviews: Overviews;
 
   /** Without `showsNote`, the note about a table is the tooltip of its selector. */
@@ -70,6 +73,7 @@ export class StatePanel implements Panel {
     this.#choice.addEventListener("change", () => view.session.setTab(this.#choice.value || undefined));
     this.element = h("section", { class: "panel state", "aria-label": "Node state" },
       h("div", { class: "panel-head" }, h("h2", {}, "State"), this.#choice),
+      this.#clocks,
       this.#body,
       showsNote && this.#note,
     );
@@ -89,6 +93,7 @@ export class StatePanel implements Panel {
       this.#body.replaceChildren(table.element);
       table.resize();
     }
+    setText(this.#clocks, table instanceof FieldTable ? "" : clocksText(this.#view));
     const note = this.#view.shown?.note ?? "";
     if (note !== this.#note.textContent) {
       setText(this.#note, note);
@@ -119,6 +124,14 @@ export class StatePanel implements Panel {
     this.#tables.set(field, table);
     return table;
   }
+}
+
+function clocksText({ run, session }: StateView): string {
+  const clocks = run.nodes.flatMap((name) => {
+    const text = clockTextAt(run.story, session.event, name);
+    return text === undefined ? [] : `${name} ${text}`;
+  });
+  return clocks.length === 0 ? "" : `Clocks: ${clocks.join(", ")}.`;
 }
 
 const tabTitle = (tab: string | undefined): string =>

@@ -1,7 +1,7 @@
 /** What the tables of the state panel have in common: a column a node, under its name. */
 import { h, setAttribute } from "../dom.ts";
 import { termToken } from "../model/layout/palette.ts";
-import { violatedAt } from "../model/narrative/evidence.ts";
+import { isViolatedAt } from "../model/narrative/evidence.ts";
 import { statusWords } from "../model/narrative/story.ts";
 import { textWidth } from "../theme.ts";
 import type { StateView } from "../view.ts";
@@ -61,7 +61,7 @@ export class NodeHeads {
       const span = run.roleAt(node, session.event);
       const role = span === undefined || span.status === "down" ? "down" : span.role || "none";
       const words = roleName(role, run.story.header);
-      const violated = violatedAt(run.story, session.event)?.node === run.nodes[node] ? " is-violated" : "";
+      const violated = isViolatedAt(run.story, session.event, run.nodes[node]) ? " is-violated" : "";
       setAttribute(cell, "class", `node-head role-${role}${session.selectedNode === node ? " is-selected" : ""}${violated}`);
       setAttribute(cell, "style", `--term: var(${termToken(span?.term ?? -1)})`);
       setAttribute(cell, "title", `${run.nodes[node]}: ${role === "none" ? "up" : role === "down" ? statusWords(span) : words}`);

@@ -142,8 +142,10 @@ export function headingOf(view: RunView, words: string, handlerSentence: Handler
   const hasExample = mechanism.example !== undefined;
   const exampleText = hasExample ? operationText(mechanism) : undefined;
   if (isStep && exampleText !== undefined && isOutageStep(view)) {
+    const isEarlier = mechanism.operations[0]!.sentNs < run.story.summary!.steps[session.currentStep]!.timeNs;
+    const sentWhen = isEarlier ? "before the outage" : "during the outage";
     const detail = `${restOfStep} ${causesText(mechanism, false, handlerSentence)}`;
-    return [`During the outage, ${exampleText}`, detail.trim()];
+    return [`Sent ${sentWhen}, ${exampleText}`, detail.trim()];
   }
 
   // An operation's outcome is a better title than its last event. The detail states it only if no title does.
@@ -157,20 +159,33 @@ export function headingOf(view: RunView, words: string, handlerSentence: Handler
   return [outcomeTitle ?? title, [restOfStep, introduction, ...newCauses].filter(Boolean).join(" ")];
 }
 
+/** While time runs between steps, the sentences of single events would only flicker. */
+export function headingOfPlay({ session, run }: RunView): Heading {
+  const latest = session.tale.at(session.event);
+  if (latest === undefined) return ["Before the first step", ""];
+  return [
+    capital(firstClause(latest.text)[0], run.nodes),
+    `The latest step, at ${formatInstant(run.timeOf(latest.event))}.`,
+  ];
+}
+
 export function headingPanel(view: View): Panel {
   const title = h("h2");
   const detail = h("p");
   const handlerSentence = handlerSentences(view);
+  const element = h("div", { class: "now", tabindex: 0, role: "status" }, title, " ", detail);
   return {
-    element: h("div", { class: "now", tabindex: 0, role: "status" }, title, " ", detail),
+    element,
     update() {
       const { session, details } = view;
       const { caption, playing, event } = session;
-      // While time runs, the sentences of single events would only flicker.
-      const hasSentence = !playing && details?.event.id === event;
-      const words = caption ?? (hasSentence ? details.sentence : undefined);
-      if (words === undefined) return;
-      const [titleText, detailText] = headingOf(view, words, handlerSentence);
+      const words = caption ?? (details?.event.id === event ? details.sentence : undefined);
+      const isBetweenSteps = playing && (caption === undefined || !session.isStory);
+      // Until the worker has described the event, the last heading stays.
+      element.classList.toggle("is-outdated", words === undefined && !isBetweenSteps);
+      if (words === undefined && !isBetweenSteps) return;
+
+      const [titleText, detailText] = isBetweenSteps ? headingOfPlay(view) : headingOf(view, words!, handlerSentence);
       setText(title, titleText);
       setText(detail, detailText);
     },

@@ -124,7 +124,7 @@ function readTexts({ lanes, write }: Spread, { responder, repliedNs, responses, 
   const texts: string[] = [];
   if (sources.length > 0) texts.push(`${responder} answered after a response from ${namesText(sources)}`);
   if (!hasReplica) texts.push(`No replica of ${write.key} took part`);
-  if (holders.length === 0) return [...texts, "No replica had the write then"];
+  if (holders.length === 0) return [...texts, "No replica had applied the write then"];
 
   const holderLanes = lanes.filter(({ node }) => holders.includes(node));
   const includesReply = ({ fromNs, untilNs }: Period): boolean => fromNs <= repliedNs && repliedNs < untilNs;
@@ -140,6 +140,12 @@ function readTexts({ lanes, write }: Spread, { responder, repliedNs, responses, 
   return [...texts, `${only}${namesText(holders)} had ${held} then${downNote}`];
 }
 
+/** For a read whose subject took no part in it: when the write reached the node that answered, or else the subject. */
+function responderArrivalText(spread: Spread, { responder }: ReadCourse): string {
+  const hasArrived = spread.lanes.some((lane) => lane.node === responder && arrivalOf(lane) !== undefined);
+  return spreadTitle(hasArrived ? { ...spread, subject: responder } : spread);
+}
+
 /** The sentences of a stale read or a catch-up, whose step has its own title. */
 export function followedText(spread: Spread): string {
   const { read, catchUp, subject, defeat, lanes } = spread;
@@ -150,7 +156,8 @@ export function followedText(spread: Spread): string {
     const readSentences = asSentences(readTexts(spread, read));
     const sources = [read.responder, ...read.responses.map(({ from }) => from)];
     const subjectTookPart = lanes.some(({ node }) => node === subject && sources.includes(node));
-    return subjectTookPart ? `${readSentences} ${title}. ${spreadDetail(spread)}`.trim() : readSentences;
+    if (subjectTookPart) return `${readSentences} ${title}. ${spreadDetail(spread)}`.trim();
+    return `${readSentences} ${asSentences([responderArrivalText(spread, read)])}`.trim();
   }
 
   if (catchUp === undefined) return `${title}. ${spreadDetail(spread)}`.trim();
@@ -368,7 +375,9 @@ function erasureText(lane: SpreadLane): string | undefined {
   const { timeNs, message } = erasure;
   const held = lane.changes[lane.changes.indexOf(erasure) - 1]!.holding === "own" ? "it" : "a newer value";
   const crash = lane.downtimes.find(({ fromNs, untilNs }) => fromNs <= timeNs && timeNs <= untilNs);
-  if (crash !== undefined) return `${lane.node} had ${held} until it crashed at ${formatInstant(crash.fromNs)}`;
+  if (crash !== undefined) {
+    return `${lane.node} had applied ${held} before it crashed at ${formatInstant(crash.fromNs)}`;
+  }
 
   const trigger = message ? `${message.name} from ${message.from} arrived at ` : "";
   return `${lane.node} had ${held} until ${trigger}${formatInstant(timeNs)}`;

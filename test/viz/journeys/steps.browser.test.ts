@@ -86,7 +86,7 @@ browserTest(
     await open(page, "failover");
     const regions = await regionsOf(page);
     // The headline and the selected step have the outage's length, and the heading has what the diagram shows.
-    expect(await page.textContent(".now h2")).toMatch(/^During the outage, c\d's (read|write) .* took \d+ms$/);
+    expect(await page.textContent(".now h2")).toMatch(/^Sent during the outage, c\d's (read|write) .* took \d+ms$/);
 
     const rounds = expect.arrayContaining(["PreVote", "RequestVote", "election timer", "isolated"]);
     await page.locator(".step", { hasText: "elected leader in term 2" }).click();

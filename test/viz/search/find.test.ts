@@ -94,11 +94,11 @@ test("an event is gone to by its number, a time by its units, and anything else 
   expect(["#4112", "# 4,112", "7.3s", "1m30s", "412 ms", "3.389825364s", "150µs"].map(targetOf)).toEqual([
     { event: 4112 },
     { event: 4112 },
-    { timeNs: 7_300_000_000 },
-    { timeNs: 90_000_000_000 },
-    { timeNs: 412_000_000 },
-    { timeNs: 3_389_825_364 },
-    { timeNs: 150_000 },
+    { timeNs: 7_300_000_000, precisionNs: 1e8 },
+    { timeNs: 90_000_000_000, precisionNs: 1e9 },
+    { timeNs: 412_000_000, precisionNs: 1e6 },
+    { timeNs: 3_389_825_364, precisionNs: 1 },
+    { timeNs: 150_000, precisionNs: 1e3 },
   ]);
   expect(["4112", "7.3", "n1", "", "#", "s", "kind:drop"].map(targetOf)).toEqual(
     Array.from({ length: 7 }, () => undefined),

@@ -4,6 +4,8 @@
  */
 import type { Mentions } from "../../../sim/explain/free-text.ts";
 import type { ViolatedState } from "../../../sim/explain/steps/index.ts";
+import { formatInstant } from "../../../sim/text/times.ts";
+import { formatDuration } from "../../../sim/text/units.ts";
 import type { LogAt } from "../indexing/logTrack.ts";
 import { entryText } from "../layout/entries.ts";
 import type { Run } from "../run.ts";
@@ -48,9 +50,27 @@ export function rowsNamed(
   return [...rows].sort((a, b) => a - b);
 }
 
-/** The node and the field that violate an invariant, if this is the violation's event. Other failures name no node. */
-export function violatedAt({ summary }: Pick<Story, "summary">, event: number): ViolatedState | undefined {
-  if (summary?.kind !== "violation") return undefined;
-  const violationEvent = summary.steps[summary.focus]?.event;
-  return violationEvent === event ? summary.violated : undefined;
+/** The fields that violate an invariant, the last to change first. Empty for other failures, which name no node. */
+export function violatedStates({ summary }: Pick<Story, "summary">): readonly ViolatedState[] {
+  if (summary?.kind !== "violation" || summary.violated === undefined) return [];
+  return [summary.violated, ...(summary.checked ?? [])];
+}
+
+const isViolationAt = ({ summary }: Pick<Story, "summary">, event: number): boolean =>
+  summary?.steps[summary.focus]?.event === event;
+
+/** Whether this is the violation's event, and the check read this node, or this field of it. */
+export function isViolatedAt(story: Pick<Story, "summary">, event: number, node?: string, field?: string): boolean {
+  if (!isViolationAt(story, event)) return false;
+  return violatedStates(story).some((state) => state.node === node && (field === undefined || state.field === field));
+}
+
+/** Such as `25.520s (5s behind)`. Undefined unless an invariant that reads the time is violated at this event. */
+export function clockTextAt(story: Pick<Story, "summary">, event: number, node: string): string | undefined {
+  const clock = isViolationAt(story, event) ? story.summary!.clocks?.find((each) => each.node === node) : undefined;
+  if (clock === undefined) return undefined;
+
+  const { timeNs, aheadNs } = clock;
+  const error = aheadNs === 0 ? "" : ` (${formatDuration(Math.abs(aheadNs))} ${aheadNs > 0 ? "ahead" : "behind"})`;
+  return formatInstant(timeNs) + error;
 }

@@ -98,10 +98,18 @@ export class Tale {
   }
 }
 
+/** What is drawn for a step. One that sums up a period is drawn at the time of its example. */
+type DrawingOfStep = (step: number) => Pick<Beat, "axis"> & { readonly exampleNs?: number | undefined };
+
 /** The numbered steps. A run without a fault or harm plays at an even pace. */
-export function taleOf({ summary, typicalFlightNs }: Story, axisOf?: (step: number) => FoldedAxis | undefined): Tale {
+export function taleOf({ summary, typicalFlightNs }: Story, drawingOf?: DrawingOfStep): Tale {
   const steps = summary?.steps ?? [];
-  const beats = steps.map(({ event, timeNs, text }, step) => ({ event, timeNs, text, step, axis: axisOf?.(step) }));
+  const beats = steps.map(({ event, timeNs, text }, step): Beat => {
+    const { axis, exampleNs = timeNs } = drawingOf?.(step) ?? {};
+    // Play never goes back, so it omits an example that comes after the next step.
+    if (exampleNs > (steps[step + 1]?.timeNs ?? Infinity)) return { event, timeNs, text, step };
+    return { event, timeNs: Math.max(timeNs, exampleNs), text, step, axis };
+  });
   const isWorthTelling = steps.length > 1 && steps.some(({ kind }) => kind === "fault" || kind === "harm");
   return new Tale(beats, typicalFlightNs, isWorthTelling);
 }

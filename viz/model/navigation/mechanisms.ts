@@ -41,18 +41,23 @@ function stalestIn(run: Run, { fromNs, untilNs, ageNs }: Period & { ageNs: numbe
   );
 }
 
-/** The id of the slowest operation that was sent in the period. Those outside the workload have the `row` -1. */
-function slowestIn(run: Run, { fromNs, untilNs }: Period): number | undefined {
-  return operationsBetween(run, run.eventAt(fromNs - 1), run.eventAt(untilNs))
-    .filter(({ sentNs, row }) => row >= 0 && sentNs >= fromNs && sentNs <= untilNs)
-    .sort((a, b) => b.endNs - b.sentNs - (a.endNs - a.sentNs))[0]?.id;
-}
+/**
+ * The id of an operation that represents the period: its `cause`, or else the one that waited longest in it. It is sent
+ * before the next step, so that the steps never go back in time. Operations outside the workload have the `row` -1.
+ */
+function exampleIn(run: Run, period: Period, cause: number | undefined, nextStepNs: number): number | undefined {
+  const waitInPeriod = ({ sentNs, endNs }: Pick<FigureOperation, "sentNs" | "endNs">): number =>
+    Math.min(endNs, period.untilNs) - Math.max(sentNs, period.fromNs);
 
-/** The event of the period's cause, or else its slowest operation. A cause may be an operation from after an outage. */
-function exampleIn(run: Run, period: Period, cause: number | undefined): number | undefined {
-  const [operation] = (cause !== undefined && queryOfOperation(run, cause)?.operations) || [];
-  const isOutside = operation && (operation.sentNs >= period.untilNs || operation.endNs <= period.fromNs);
-  return cause === undefined || isOutside ? slowestIn(run, period) : cause;
+  // The cause is found in the whole disruption, so it may have run mostly after the outage.
+  const [ofCause] = (cause !== undefined && queryOfOperation(run, cause)?.operations) || [];
+  const isMostlyInside = ofCause !== undefined && 2 * waitInPeriod(ofCause) >= ofCause.endNs - ofCause.sentNs;
+  if (isMostlyInside && ofCause.sentNs < nextStepNs) return cause;
+
+  const lastSentNs = Math.min(period.untilNs, nextStepNs);
+  return operationsBetween(run, run.eventAt(period.fromNs - 1), run.eventAt(lastSentNs))
+    .filter(({ sentNs, row }) => row >= 0 && sentNs >= period.fromNs && sentNs <= lastSentNs)
+    .sort((a, b) => waitInPeriod(b) - waitInPeriod(a))[0]?.id;
 }
 
 export const queryOfStep = (run: Run, at: number): MechanismQuery | undefined =>
@@ -61,7 +66,7 @@ export const queryOfStep = (run: Run, at: number): MechanismQuery | undefined =>
 /**
  * The query for the step with index `at`, or undefined if no messages explain it. The first of these that applies wins:
  *
- * 1. Harm that starts an unserved period: the event of its cause, or else its slowest operation.
+ * 1. Harm that starts an unserved period: the operation of its cause, or else the one that waited longest in it.
  * 2. Harm that starts a period with several stale reads: the stalest read.
  * 3. A violation, or a step that is not harm: its own event, with the operation that begins or ends there.
  * 4. Other harm: an affected operation at that instant, or else the step's event if the protocol emitted it.
@@ -82,12 +87,14 @@ function causesOfStep(run: Run, at: number): MechanismQuery | undefined {
   });
 
   const outage = figureIn(run).outages.find(({ fromNs }) => fromNs === timeNs);
+  const nextStepNs = summary!.steps.find((later) => later.timeNs > timeNs)?.timeNs ?? Infinity;
   const [example] = periods.flatMap((period) => {
     if (period.type !== "unserved") return [];
-    return exampleIn(run, outage ?? period, period.cause?.event) || [];
+    return exampleIn(run, outage ?? period, period.cause?.event, nextStepNs) || [];
   });
   if (kind === "harm" && example !== undefined) {
-    return { event, example, operations: queryOfOperation(run, example)?.operations ?? [] };
+    // It is an example of a wait, even if it is a stale read as well.
+    return { event, example, operations: queryOfOperation(run, example)?.operations.slice(0, 1) ?? [] };
   }
 
   const staleness = periods.find((period) => period.type === "stale");
@@ -127,6 +134,9 @@ export function opensOnMechanism({ story }: Run, opening: MechanismQuery | undef
   return hasFewOperations || summary?.kind === "none" || opening?.follows !== undefined;
 }
 
+const keyOf = ({ event, example, operations, follows }: MechanismQuery): string =>
+  `${event} ${example} ${operations[0]?.id} ${follows?.type}`;
+
 export class Mechanisms {
   /** The number of requests that the worker has not answered yet. */
   pending = 0;
@@ -142,9 +152,14 @@ export class Mechanisms {
   /** Undefined if there is none, and until the worker has answered. */
   of(query: MechanismQuery | undefined): FoldedMechanism | undefined {
     if (query === undefined) return undefined;
-    const key = `${query.event} ${query.example} ${query.operations[0]?.id} ${query.follows?.type}`;
+    const key = keyOf(query);
     if (!this.#known.has(key)) void this.#request(key, query);
     return this.#known.get(key);
+  }
+
+  /** The same, without a request. */
+  ifKnown(query: MechanismQuery | undefined): FoldedMechanism | undefined {
+    return query && this.#known.get(keyOf(query));
   }
 
   async #request(key: string, query: MechanismQuery): Promise<void> {

@@ -23,6 +23,8 @@ const MESSAGES_AT_FIRST = 160;
 const MESSAGES_AT_STEP = 30;
 /** And so many between the beginning of a fault and what it led to. */
 const MESSAGES_WITH_FAULT = 900;
+/** Play has the drawings of so many steps prepared. */
+const STEPS_AHEAD = 2;
 /** The timeline cannot be zoomed in further than this many positions across: nanoseconds, or half an event. */
 const NARROWEST = { time: 2_000, order: 3, squeezed: 2_000 } as const;
 
@@ -157,7 +159,7 @@ export class Session {
   }
 
   #takeMechanism(): void {
-    if (!this.playing) this.#leaveMechanism(this.timeNs);
+    this.#leaveMechanism(this.timeNs);
     const range = this.folded?.axis.range;
     if (range !== undefined) this.window = [Math.max(0, range.fromNs), Math.min(this.axis.length, range.untilNs)];
     if (this.playing) this.#paceByCauses();
@@ -166,7 +168,20 @@ export class Session {
 
   #paceByCauses(): void {
     if (!this.isStory || this.tale.beats[0]?.step === undefined) return;
-    this.tale = taleOf(this.run.story, (step) => this.mechanisms.of(queryOfStep(this.run, step))?.axis);
+    this.tale = taleOf(this.run.story, (step) => {
+      const query = queryOfStep(this.run, step);
+      const exampleNs = query?.example === undefined ? undefined : this.run.timeOf(query.example);
+      return { axis: this.mechanisms.ifKnown(query)?.axis, exampleNs };
+    });
+  }
+
+  /** Requests one drawing that Play will soon need. Call it only while nothing on the screen waits for the worker. */
+  prepareNextSteps(): void {
+    if (!this.playing || !this.isStory) return;
+    const upcoming = this.tale.beats.filter(({ timeNs }) => timeNs >= this.timeNs).slice(0, STEPS_AHEAD);
+    for (const { step = -1 } of upcoming) {
+      if (this.mechanisms.pending === 0) this.mechanisms.of(queryOfStep(this.run, step));
+    }
   }
 
   /** The position of the step at the current event, or -1. */
@@ -294,12 +309,24 @@ export class Session {
     const isTold = this.isStory && this.timeNs < tale.endNs;
     this.goToTime(isTold ? tale.after(this.timeNs, elapsedMs) : this.timeNs + elapsedMs * 1e6 * this.#speed);
     const isAtEnd = this.timeNs >= this.run.endNs;
-    const beat = isAtEnd ? tale.beats.at(-1) : tale.reached(this.timeNs);
+    // A story announces a step while it plays the step's causes.
+    const reached = this.isStory ? tale.reached(this.timeNs) : tale.at(this.event);
+    const beat = isAtEnd ? tale.beats.at(-1) : reached;
     this.#told = beat !== undefined && beat.timeNs >= this.#beganNs ? beat : undefined;
     this.#isOver = isTold && (isAtEnd || this.timeNs >= tale.endNs);
     if (this.#isOver || isAtEnd) this.playing = false;
     if (isTold && this.playedStep !== undefined && this.playedStep !== playedStep) this.#frameStep(this.playedStep);
-    if (!isTold || !this.#isFramed || this.playedStep === undefined) this.#follow();
+    if (isTold) this.#frameSkip();
+    else this.#follow();
+  }
+
+  /** When the story leaves the window of a step, the timeline shows the way to the next one. */
+  #frameSkip(): void {
+    const [from, to] = this.window;
+    if (this.folded !== undefined || (from <= this.position && this.position <= to)) return;
+    const next = this.tale.beats.find(({ timeNs }) => timeNs > this.timeNs);
+    if (next === undefined) this.keepInView();
+    else this.#frame({ fromNs: this.timeNs, untilNs: next.timeNs });
   }
 
   /** What play has come to, or what the current event is in the story. */
@@ -444,7 +471,7 @@ export class Session {
   }
 
   #move(event: number, timeNs: number): void {
-    if (!this.playing || !this.isStory || timeNs >= this.tale.endNs) this.#leaveMechanism(timeNs);
+    this.#leaveMechanism(timeNs);
     this.event = event;
     this.timeNs = timeNs;
     this.#told = undefined;
@@ -453,11 +480,12 @@ export class Session {
     this.onChange();
   }
 
+  /** A mechanism is shown only while the clock is within its drawing, so that all panes show one moment. */
   #leaveMechanism(timeNs: number): void {
     const range = this.mechanism?.axis.range;
-    // A period's example may lie well after its step.
-    if (this.#query?.example !== undefined && timeNs === this.run.timeOf(this.#query.event)) return;
-    if (range ? timeNs < range.fromNs || timeNs > range.untilNs : timeNs !== this.timeNs) this.#query = undefined;
+    // A story goes on while the worker looks for its step's mechanism.
+    const abandonsRequest = timeNs !== this.timeNs && !(this.playing && this.isStory);
+    if (range ? timeNs < range.fromNs || timeNs > range.untilNs : abandonsRequest) this.#query = undefined;
   }
 
   /** Another run has moved. One that is over by then stays at its end. */

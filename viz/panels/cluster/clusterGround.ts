@@ -11,7 +11,7 @@ import type { FaultSpan } from "../../model/narrative/story.ts";
 import { textWidth } from "../../theme.ts";
 import type { Places } from "../cluster.ts";
 import { zoneLinks } from "./clusterZoneLinks.ts";
-import { LabelSpace, type Rectangle } from "../../../sim/explain/figure/shapes.ts";
+import { along, LabelSpace, rectangleAt, type Rectangle } from "../../../sim/explain/figure/shapes.ts";
 import { hasEffect } from "../../../sim/faults/kinds.ts";
 import { hasNoEnd } from "../../../sim/record/faults.ts";
 
@@ -28,12 +28,13 @@ export class ClusterGround {
     this.#run = run;
   }
 
-  /** `drawing`: whether nodes follow each other in a row, or have neighbours. */
+  /** `drawing`: whether nodes follow each other in a row, or have neighbours. The labels of faults avoid `reserved`. */
   draw(
     places: Places,
     sections: readonly Section[],
     faults: readonly FaultSpan[],
     footprints: readonly (readonly Rectangle[])[],
+    reserved: LabelSpace,
     { row = [], links }: Partial<Drawing> = {},
     selected?: number,
   ): void {
@@ -47,10 +48,9 @@ export class ClusterGround {
     const largest = members.toSorted((a, b) => a.length - b.length).at(-1);
     const fences = members.filter((side) => side !== largest).map((side) => side.flatMap((node) => footprints[node]!));
     const ofZones = boxes.flatMap((of) => zoneLinks(of, story.zoneLatencies ?? []));
-    this.space = new LabelSpace(
-      { left: 2, top: places.top, right: places.width - 2, bottom: places.height },
-      footprints.flat(),
-    );
+    // A fault's label may cross a link, but no arrow.
+    const arrows = new Set(reserved.lines.flatMap(boxesAlong));
+    const space = new LabelSpace(reserved.bounds, [...footprints.flat(), ...reserved.taken, ...arrows]);
     const { under, over } = groundOf(
       {
         faults,
@@ -72,11 +72,21 @@ export class ClusterGround {
         // A group that is one named section needs no second area.
         areas: boxes.flatMap((of) => (isSplit && of.length === 1 ? [] : of.filter(({ name }) => name !== ""))),
       },
-      this.space,
+      space,
     );
+    const taken = space.taken.filter((box) => !arrows.has(box));
+    this.space = new LabelSpace(space.bounds, taken, space.lines);
     this.element.replaceChildren(...under);
     this.over.replaceChildren(...over);
   }
+}
+
+/** Less than the height of a label, in pixels. */
+const BOXES_APART = 8;
+
+function boxesAlong([from, to]: LabelSpace["lines"][number]): Rectangle[] {
+  const count = Math.ceil(Math.hypot(to.x - from.x, to.y - from.y) / BOXES_APART);
+  return d3.range(count).map((at) => rectangleAt(along(from, to, at / count), 4));
 }
 
 /** Around the nodes with their words, and the name above them. */

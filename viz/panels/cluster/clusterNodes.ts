@@ -7,7 +7,7 @@ import { s, setText } from "../../dom.ts";
 import { textLine } from "../../drawing/figure.ts";
 import { Figures } from "../../drawing/figures.ts";
 import type { Point } from "../../model/layout/cluster.ts";
-import { violatedAt } from "../../model/narrative/evidence.ts";
+import { isViolatedAt } from "../../model/narrative/evidence.ts";
 import { statusWords, type Span } from "../../model/narrative/story.ts";
 import type { View } from "../../view.ts";
 import type { Places } from "../cluster.ts";
@@ -16,7 +16,8 @@ import { Crowd } from "./clusterCrowd.ts";
 import { inWords, NodeMark } from "../../cluster/node.ts";
 import { shortNames } from "../../cluster/names.ts";
 import { NodeWords, roleTexts, roleWords } from "./clusterWords.ts";
-import { rectangleAt, type Rectangle } from "../../../sim/explain/figure/shapes.ts";
+import { dodge } from "../../cluster/dodge.ts";
+import { rectangleAt, type LabelSpace, type Rectangle } from "../../../sim/explain/figure/shapes.ts";
 
 /** The distance in pixels within which the pointer hovers over a mark. */
 const REACH = 7;
@@ -38,6 +39,7 @@ export class ClusterNodes {
   #places: Places | undefined;
   /** The index of the set of labels in use, or -1 while the nodes are small marks (the "crowd"). */
   #labelSet = -1;
+  #clearedFor = "";
 
   constructor(view: View) {
     this.#view = view;
@@ -73,6 +75,24 @@ export class ClusterNodes {
 
     setText(this.counts, this.words.hidesRoles(labelSet) ? this.#countsText() : "");
     this.#drawCallout();
+  }
+
+  /**
+   * Moves the labels off what `space` has, and off the votes, which it adds to `space`. A role that has no free place
+   * is hidden, because the disc shows it too. Names and data stay.
+   */
+  clearLabels(space: LabelSpace): void {
+    if (this.#labelSet < 0) return;
+    space.taken.push(...this.#marks.flatMap(({ voteBoxes }) => voteBoxes));
+    const outlines = this.#marks.map(({ outline }) => outline);
+    const key = JSON.stringify([outlines, space]);
+    if (key === this.#clearedFor) return;
+    this.#clearedFor = key;
+
+    const hasData = this.words.areNamesBelow || this.#view.shown?.drawing?.key !== undefined;
+    dodge(outlines, space).forEach((offset, node) => {
+      this.#marks[node]!.moveLabels(offset ?? (hasData ? { x: 0, y: 0 } : undefined));
+    });
   }
 
   footprints({ of, nodeRadius }: Places): Rectangle[][] {
@@ -165,7 +185,7 @@ export class ClusterNodes {
       faults: this.#faultsOf(node),
       isSelected: session.selectedNode === node,
       isCurrent: !this.#view.isCalm && run.nodeOf(session.event) === node,
-      isViolated: violatedAt(run.story, session.event)?.node === run.nodes[node],
+      isViolated: isViolatedAt(run.story, session.event, run.nodes[node]),
     });
   }
 

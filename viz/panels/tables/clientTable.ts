@@ -1,7 +1,7 @@
 /** What client programs show: a row for each client, with its fields. */
 import { h } from "../../dom.ts";
 import { inWords } from "../../drawing/fields.ts";
-import { violatedAt } from "../../model/narrative/evidence.ts";
+import { isViolatedAt } from "../../model/narrative/evidence.ts";
 import type { FieldShown } from "../../model/wire.ts";
 import type { StateView } from "../../view.ts";
 import type { StateTable } from "../stateTable.ts";
@@ -35,11 +35,10 @@ export class ClientTable implements StateTable {
     const { shown, run, session } = this.#view;
     if (shown?.clients === undefined || shown === this.#rendered) return;
     this.#rendered = shown;
-    const violated = violatedAt(run.story, session.event);
     const fieldOf = (client: string, { name, value, since }: FieldShown): HTMLElement => {
       const element = h("span", { class: since === shown.event ? "is-changed" : "" });
       element.append(h("i", {}, inWords(name)), ` ${plainText(value, name)}`);
-      element.toggleAttribute("data-violated", violated?.node === client && violated.field === name);
+      element.toggleAttribute("data-violated", isViolatedAt(run.story, session.event, client, name));
       return element;
     };
     const rows = shown.clients.flatMap((fields, client) => {

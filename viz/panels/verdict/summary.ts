@@ -44,11 +44,14 @@ export function summaryPanel(view: View, title = "What happened"): Panel | undef
   const element = h("section", { class: "panel summary", "aria-label": title }, head, body);
   hideCutLine(body, element);
 
+  const failureStep = summary.verdict === "fail" ? summary.focus : undefined;
   let markedStep = -1;
-  // The replay opens on a late step. Until another is chosen, the list scrolls only as far as that step's row.
+  // The replay opens on a late step. Until another is chosen, the list scrolls only as far as that step's row. The
+  // failure itself is in no row.
   let staysAtTop = rows !== undefined || (summary.sides?.length ?? 0) > 0;
   function scrollToMarkedStep(): void {
-    if (!staysAtTop) return scrollToStep(buttons[markedStep], body);
+    const isFailure = markedStep === failureStep;
+    if (!staysAtTop || isFailure) return scrollToStep(buttons[markedStep], body, isFailure);
 
     const markedRow = rows?.element.querySelector<HTMLElement>(".row-heading[aria-current]");
     if (markedRow) scrollToStep(markedRow, body);
@@ -101,7 +104,16 @@ function currentStep({ run, session }: View): number {
 }
 
 function headlineOf(view: View, summary: RunSummary): HTMLElement {
-  return h("p", { class: `summary-headline is-${toneOf(view, summary)}` }, ...headlineContents(summary));
+  const contents = [...headlineContents(summary), distantFailure(summary)];
+  return h("p", { class: `summary-headline is-${toneOf(view, summary)}` }, ...contents);
+}
+
+/** If the replay opens on a suspect, the failure's step may be far down the list. So the headline states it. */
+function distantFailure(summary: RunSummary): HTMLElement | undefined {
+  const { steps, focus, verdict, headline, facts } = summary;
+  const text = steps[focus]?.text;
+  if (text === undefined || verdict !== "fail" || openingStep(summary) === focus) return undefined;
+  return (facts?.text || headline).includes(text) ? undefined : h("small", {}, text);
 }
 
 function headlineContents({ facts, headline, kind, verdict, absentBug }: RunSummary): ReturnType<typeof withCode> {
@@ -178,8 +190,10 @@ function stepItem(button: HTMLElement, step: Step): HTMLElement {
   return h("li", {}, skipped && h("p", { class: "step-skipped" }, skipped), button, ...details);
 }
 
-/** The headline stays in view, so nothing scrolls if there is no room for it and two such steps. */
-function scrollToStep(button: HTMLElement | undefined, body: HTMLElement): void {
+/**
+ * The headline stays in view, so nothing scrolls if there is no room for it and two such steps. Only a failure does.
+ */
+function scrollToStep(button: HTMLElement | undefined, body: HTMLElement, isFailure = false): void {
   if (button === undefined) return;
   const itemBox = button.parentElement!.getBoundingClientRect();
   const bodyBox = body.getBoundingClientRect();
@@ -187,10 +201,10 @@ function scrollToStep(button: HTMLElement | undefined, body: HTMLElement): void 
 
   const hasRoom = headline.clientHeight + 2 * button.clientHeight <= bodyBox.height;
   body.classList.toggle("has-fixed-headline", hasRoom);
-  if (!hasRoom) return;
+  if (!hasRoom && !isFailure) return;
 
   // It scrolls down until the step's end is visible, but keeps its start below the headline, which may mean scrolling up.
-  const spaceBelowHeadline = itemBox.top - headline.getBoundingClientRect().bottom;
+  const spaceBelowHeadline = itemBox.top - (hasRoom ? headline.getBoundingClientRect().bottom : bodyBox.top);
   const overflowAtBottom = Math.max(0, itemBox.bottom - bodyBox.bottom);
   body.scrollTop += Math.min(spaceBelowHeadline, overflowAtBottom);
 }

@@ -72,6 +72,8 @@ export interface Mechanism extends MechanismQuery {
   readonly earlier?: Cause;
   /** The event starts an election that no node wins, and the messages include its votes. */
   readonly isLostElection: boolean;
+  /** The event is the end of an election, so the replies that grant something are votes. */
+  readonly isWonElection?: boolean;
   /** The input whose handler caused the event, or denied a lost election's first vote. */
   readonly handler: number | undefined;
 }

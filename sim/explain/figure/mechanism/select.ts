@@ -20,6 +20,7 @@
  *   and for an election whose replies were late, with that election and the candidate's next.
  * - `hops`: the longest hops of a slow operation. `cause.hops` describes the same hops, in the same order.
  */
+import { ELECTED, withinPart } from "../../../record/leaders.ts";
 import { awaited, fateOf, hopsOf, mainMissing, MOST_MESSAGES, pathTo, type Missing } from "../../causes/causes.ts";
 import type { CausalEvent, CausalTrace } from "../../causes/trace.ts";
 import { causeAt, endOfElection, startsLostElection, type FoundCause } from "../../causes/waits.ts";
@@ -81,6 +82,7 @@ export function mechanismOf(trace: CausalTrace, query: MechanismQuery, grantOf: 
     cause: diagnosis?.cause,
     earlier: diagnosis?.earlier,
     isLostElection,
+    isWonElection: anchor.kind === "emit" && withinPart(anchor.name) === ELECTED,
     handler,
   };
 }

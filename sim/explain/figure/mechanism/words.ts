@@ -182,7 +182,7 @@ function denialsText({ messages, event, example = event, cause }: Mechanism): st
 }
 
 /** Such as "n2 and n3 granted n1's RequestVote", if the path ends with a grant. Later replies are not counted. */
-function grantsText({ messages, event }: Mechanism): string | undefined {
+function grantsText({ messages, event, isWonElection }: Mechanism): string | undefined {
   const last = messages.findLast(({ role }) => role === "path");
   const request = messages.find(({ events }) => events[0] === last?.replyTo);
   if (last?.grants !== true || request === undefined) return undefined;
@@ -190,7 +190,7 @@ function grantsText({ messages, event }: Mechanism): string | undefined {
   const granted = messages
     .filter(({ grants, name, fate }) => grants && name === last.name && fate === "delivered")
     .filter(({ fromNs, events }) => fromNs >= request.fromNs && events[1] <= event);
-  return `${endpointsText(granted)} granted ${last.to}'s ${request.name}.`;
+  return `${endpointsText(granted)} ${isWonElection ? "granted" : "accepted"} ${last.to}'s ${request.name}.`;
 }
 
 /** What the event's handler sent and the network dropped, such as a node's refutation of a suspicion. */
