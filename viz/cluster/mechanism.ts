@@ -27,6 +27,9 @@ import { labelOn } from "./labels.ts";
 const ARROWS_UP_TO = 12;
 const MOST_NAMES = 4;
 
+/** Around an arrow's head, or the cross of a dropped message. */
+const headBox = (from: Spot, tip: Spot) => rectangleAt(along(from, tip, 1, -4), 10);
+
 /**
  * Reserves the room of all arrows and marks, even those still to come, so that labels keep their places during a step.
  */
@@ -39,8 +42,7 @@ export function reserveMechanism({ messages }: Mechanism, run: View["run"], plac
     if (!hasArrow) continue;
 
     space.lines.push([from, to]);
-    // Its head, or the cross of a dropped message.
-    space.taken.push(rectangleAt(along(from, to, 1, -4), 10));
+    space.taken.push(headBox(from, to));
   }
 }
 
@@ -81,6 +83,7 @@ export function mechanismMarks(
       if (isDropped && role === "missing") names.set("", [`${name} dropped`, from, tip, "is-dropped"]);
       else if (!isDropped && !names.has(name)) names.set(name, [name, from, tip, "is-message"]);
       space.lines.push([from, to]);
+      space.taken.push(headBox(from, tip));
       return [arrowOf(message, from, tip, isDropped), ...tick];
     });
 
