@@ -110,6 +110,15 @@ test("a misspelt guarantee of `promisesWith` is an error", () => {
   expect(() => runWith(fields)).toThrow(/promisesWith[^]*linearisible/);
 });
 
+test.each([
+  [{ promisesWith: (_: unknown, { uses }: any) => ({ linearizable: !uses("skwe") }) }, /`skwe`.*skew/],
+  [{ promises: { linearizable: { unless: ({ uses }: any) => uses("crahs") && "no disk" } } }, /`crahs`.*crash/],
+  [{ swarm: { without: ["retrys"] } }, /`retrys`.*retries/],
+  [{ promises: { linearizable: { unles: () => false } } }, /`linearizable`.*`unles`.*unless/],
+])("a misspelt name in a contract is an error (%#)", (fields, message) => {
+  expect(() => runWith(fields)).toThrow(message);
+});
+
 test("a run of Raft checks that its followers apply the log", () => {
   const { raft } = protocols;
   const frozen = { ...raft, replicated: (state: any) => (state.role === "leader" ? raft.replicated!(state) : {}) };

@@ -25,6 +25,7 @@ import { plainSetup, setupOf, underRandomFaults } from "./setup.ts";
 import { inputError } from "../reading/diagnostics.ts";
 import { isRecord } from "../../data/is-record.ts";
 import { upperBoundOf } from "./assumptions.ts";
+import { misspeltFeature, unknownGuaranteeField } from "./names.ts";
 
 type Options = { readonly [name: string]: unknown };
 /** Checks in the form of a scenario's `expect`. */
@@ -95,8 +96,17 @@ function declaredUnder(protocol: AnyProtocol, options: Options, setup: Guarantee
 
 function dependentPromises(protocol: AnyProtocol, options: Options, setup: GuaranteeSetup): Guarantees | undefined {
   return callDeclaration(protocol, "promisesWith", () =>
-    protocol.promisesWith?.(withDefaults(protocol, options), setup),
+    protocol.promisesWith?.(withDefaults(protocol, options), withCheckedFeatures(protocol, setup)),
   );
+}
+
+function withCheckedFeatures<Setup extends GuaranteeSetup>(protocol: AnyProtocol, setup: Setup): Setup {
+  function uses(feature: string): boolean {
+    const problem = misspeltFeature(protocol, feature);
+    if (problem !== undefined) throw new RangeError(problem);
+    return setup.uses(feature);
+  }
+  return { ...setup, uses };
 }
 
 export function withDefaults(protocol: AnyProtocol, options: Options): Options {
@@ -122,7 +132,8 @@ export function excuseFor(
   record: () => RecordedRun,
 ): string | undefined {
   const { unless } = longFormOf(declaredUnder(protocol, options, setup)[name]);
-  const reason: unknown = unless && callDeclaration(protocol, `${name}.unless`, () => unless(record()));
+  const reason: unknown =
+    unless && callDeclaration(protocol, `${name}.unless`, () => unless(withCheckedFeatures(protocol, record())));
   if (!reason || typeof reason === "string") return (reason as string) || undefined;
 
   const hint = 'It must return a reason or false: unless: (run) => run.uses("skew") && "leases need accurate clocks".';
@@ -163,9 +174,13 @@ export const guaranteedChecksIn = (scenario: Loaded): Expectation[] =>
 export function promisesFor(file: ScenarioFile, scenario: Loaded): Promised[] {
   const { protocol } = scenario;
   if (!declaresGuarantees(protocol)) return [];
-  const { file: declared, reader } = readPromises(protocol, promisesIn(scenario));
+  const promises = promisesIn(scenario);
+  const { file: declared, reader } = readPromises(protocol, promises);
   const [error] = reader.diagnostics;
-  if (error) throw inputError(`the protocol ${protocol.name}`, `in \`promisesWith\`: ${error.message}`, error.hint);
+  if (error !== undefined) {
+    const problem = unknownGuaranteeField(promises) ?? error.message;
+    throw inputError(`the protocol ${protocol.name}`, `in \`promisesWith\`: ${problem}`, error.hint);
+  }
 
   const promised: Promised[] = [];
   for (const expectation of expectations(declared, reader)) {

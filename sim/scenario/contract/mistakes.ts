@@ -2,6 +2,8 @@
 import type { AnyProtocol } from "../../protocol.ts";
 import type { PartMistake } from "../protocol/protocol-parts.ts";
 import { readPromises, usualPromises, withDefaults } from "./guarantees.ts";
+import { misspeltFeature, unknownGuaranteeField } from "./names.ts";
+import { excludedFeatures } from "./assumptions.ts";
 
 /** By the name of a declaration that does not exist: what to write instead. */
 const REPLACEMENTS = {
@@ -42,14 +44,30 @@ function toleratedDown(protocol: AnyProtocol): unknown {
   }
 }
 
-/** A misspelt guarantee would never be checked. */
-export function wrongPromises(protocol: AnyProtocol): PartMistake[] {
+/** A misspelt guarantee would never be checked, and a misspelt assumption never kept. */
+export function wrongContract(protocol: AnyProtocol): PartMistake[] {
+  const misspelt = [excludedFeatures(protocol)]
+    .flat()
+    .flatMap((feature) => misspeltFeature(protocol, String(feature)) ?? []);
+  const hint = "It lists what the protocol does not survive.";
+  const wrongFeatures = misspelt.map((problem) => ({
+    message: `in the protocol's \`swarm.without\`: ${problem}`,
+    hint,
+  }));
+  return [...wrongPromises(protocol), ...wrongFeatures];
+}
+
+function wrongPromises(protocol: AnyProtocol): PartMistake[] {
   if (protocol.promises === undefined) return [];
-  return readPromises(protocol, usualPromises(protocol)).reader.diagnostics.map(
-    ({ message, hint = "`promises` takes the same keys as a scenario's `expect`." }) => ({
-      message: `in the protocol's \`promises\`: ${message}`,
-      hint,
-      about: "promises",
-    }),
-  );
+
+  const promises = usualPromises(protocol);
+  const unknownField = unknownGuaranteeField(promises);
+  const problems = unknownField
+    ? [{ message: unknownField, hint: undefined }]
+    : readPromises(protocol, promises).reader.diagnostics;
+  return problems.map(({ message, hint = "`promises` takes the same keys as a scenario's `expect`." }) => ({
+    message: `in the protocol's \`promises\`: ${message}`,
+    hint,
+    about: "promises",
+  }));
 }

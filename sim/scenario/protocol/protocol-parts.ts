@@ -17,7 +17,7 @@ import { wrongInstances } from "./instances.ts";
 import { wrongMetrics } from "./metric-mistakes.ts";
 import { wrongWork } from "./work-mistakes.ts";
 import { operationsOf } from "../workload/operations.ts";
-import { wrongPromises, removedDeclarations } from "../contract/mistakes.ts";
+import { wrongContract, removedDeclarations } from "../contract/mistakes.ts";
 import { isRecord } from "../../data/is-record.ts";
 import { invariantMistake } from "./field-checks.ts";
 import { clashesWithBase, prefixedNames, undeclaredEvents } from "./name-clashes.ts";
@@ -88,7 +88,7 @@ function inconsistenciesOf(protocol: AnyProtocol): PartMistake[] {
     ...wrongInstances(protocol),
     ...wrongClients(protocol),
     ...wrongTakes(protocol),
-    ...wrongPromises(protocol),
+    ...wrongContract(protocol),
     ...wrongWork(protocol),
     ...wrongDrawn(protocol.drawn),
   ];
