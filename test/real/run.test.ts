@@ -73,7 +73,7 @@ nodes: 3
 duration: 9s
 workload: { clients: 2, think: 100ms, keys: { count: 2 }, operations: { write: 1 }, until: 2s, timeout: 5s, final: { after: 4s } }
 faults: [{ at: 2500ms, for: 100ms, crash: all, lose: ${lose} }]
-expect: { linearizable: true, invariants: true, progress: off }`;
+expect: { linearizable: true, invariants: true, progress: off, converged: off }`;
 
 const chain = `chain
 roles: { controller: 3, server: 2 }
@@ -94,7 +94,7 @@ faults:
   - { at: 3s, for: 700ms, isolate: n1 }
   - { at: 4s, for: 600ms, pause: n2 }
   - { at: 5s, for: 500ms, flaky: { link: [n1, n3], loss: 30% } }
-expect: { linearizable: true, invariants: true, progress: off }`,
+expect: { linearizable: true, invariants: true, progress: off, converged: off }`,
     );
     expect(verdicts).toEqual({ linearizable: "pass", invariants: "pass" });
     expect(result.host).toBe("real");
@@ -117,6 +117,14 @@ expect: { linearizable: true, invariants: true, progress: off }`,
     expect(finalReads.map(({ value }) => value)).not.toContain(null);
   });
 
+  test("a deadline after a crash counts from the start of the new processes", slow, async () => {
+    // Raft cannot agree within 1 ms, so the check always has to extend its limit.
+    const scenario = powerCut("unsynced").replace("converged: off", "converged: 1ms");
+    const { result } = await repeatUntil(completed("read"), (scale) => runReal(slower(scenario, scale)));
+    const { detail } = result.expectations.find(({ name }: any) => name === "converged");
+    expect(detail).toMatch(/a process was starting for .+ after the last fault, which extends the limit/);
+  });
+
   test("without its files it loses the writes, and the invariants notice", slow, async () => {
     // The invariants fail first, so a slow run can fail without having reached its final reads.
     const { verdicts } = await repeatUntil(
@@ -136,7 +144,7 @@ nodes: 3
 duration: 6s
 workload: { clients: 5, rate: 40/s, keys: { count: 1 }, operations: { read: 70, write: 30 }, target: any, timeout: 1s }
 faults: [{ when: election.won, after: 700ms, isolate: leader }]
-expect: { linearizable: true, invariants: true, progress: off }`,
+expect: { linearizable: true, invariants: true, progress: off, converged: off }`,
     );
     expect(verdicts).toEqual({ linearizable: "fail", invariants: "pass" });
   });
@@ -186,12 +194,13 @@ workload: { clients: 2, rate: 8/s, until: 3s }`,
   });
 
   test("a handler that throws is a violation with its file and line", async () => {
-    const cwd = folderWith("protocol: ./p.js\nnodes: 1\nduration: 1s\nworkload: { clients: 1, rate: 20/s }");
+    const scenario = "protocol: ./p.js\nnodes: 1\nduration: 1s\nworkload: { clients: 1, rate: 20/s }";
     const module = `export default { name: "p", boot: () => ({}), onMessage: {}, onRequest: {\nread() { throw new Error("no"); } } };`;
-    writeFileSync(join(cwd, "p.js"), module);
-    const { result } = await repeatUntil(hasFailed, (scale) =>
-      runReal("", cwd, [...REAL, "--set", `duration=${scale}s`]),
-    );
+    const { result } = await repeatUntil(hasFailed, (scale) => {
+      const cwd = folderWith(scenario);
+      writeFileSync(join(cwd, "p.js"), module);
+      return runReal("", cwd, [...REAL, "--set", `duration=${scale}s`]);
+    });
     expect(result.violations.map(({ message }: any) => message)).toEqual([
       "n1's onRequest.read threw Error: no (p.js:2)",
     ]);

@@ -94,6 +94,7 @@ export class RemoteNode extends Node {
       // Another fault may have begun while the process was starting.
       if (!this.mayStart) return this.#supervisor.defer(() => process.signal("SIGKILL"));
       this.#ready = process;
+      this.#world.relaunchedNs = this.#world.now;
       this.boot(cause, fault);
     });
   }

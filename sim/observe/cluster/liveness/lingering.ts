@@ -1,7 +1,8 @@
 /**
  * A fault can go on delaying a cluster after it has ended, and a deadline counts only from when that is over. Suppose
  * that a partition heals at 10 s, and TCP next retransmits at 14 s. No protocol can recover before then. The same holds
- * for a message or a sync that began under a fault of 30 s delay: it still takes its 30 s.
+ * for a message or a sync that began under a fault of 30 s delay: it still takes its 30 s. On the real host, a
+ * crash lasts until the node's new process has started.
  */
 import type { Verdict } from "../../../check/verdict.ts";
 import type { Run } from "../../../run/run.ts";
@@ -18,7 +19,7 @@ function lastDelayEndNs({ lingering }: World, sinceNs: number): number {
 
 /** Until when the faults before a period delay anything in it. */
 export const lingersUntilNs = (world: World, sinceNs: number): number =>
-  Math.max(backoffEndNs(world), lastDelayEndNs(world, sinceNs));
+  Math.max(backoffEndNs(world), lastDelayEndNs(world, sinceNs), world.relaunchedNs);
 
 /**
  * Runs `check` with the limit `withinNs`, which it counts from `sinceNs`. If it fails, it runs again with a limit that
@@ -31,12 +32,15 @@ export function afterLingering(
   sinceNs = faults.lastChangeNs,
 ): Verdict {
   const verdict = check(withinNs);
-  const backoffNs = backoffEndNs(world) - faults.lastChangeNs;
-  const addedNs = Math.max(backoffNs, lastDelayEndNs(world, sinceNs) - sinceNs);
+  const delays = [
+    { cause: "TCP backed off", ns: backoffEndNs(world) - faults.lastChangeNs },
+    { cause: "a delayed message or sync was in progress", ns: lastDelayEndNs(world, sinceNs) - sinceNs },
+    { cause: "a process was starting", ns: world.relaunchedNs - sinceNs },
+  ];
+  const { cause, ns: addedNs } = delays.reduce((longest, delay) => (delay.ns > longest.ns ? delay : longest));
   if (verdict.verdict !== "fail" || addedNs <= 0) return verdict;
 
   const extended = check(withinNs + addedNs);
-  const cause = addedNs === backoffNs ? "TCP backed off" : "a delayed message or sync was in progress";
   const why = `${cause} for ${formatDuration(addedNs)} after the last fault, which extends the limit`;
   const hasDeadlinePassed = lingersUntilNs(world, sinceNs) + withinNs <= world.now;
   if (extended.verdict !== "fail" || hasDeadlinePassed) return { ...extended, detail: `${extended.detail} (${why})` };
