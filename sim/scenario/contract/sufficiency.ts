@@ -36,8 +36,9 @@ export function toleranceOf(protocol: AnyProtocol, { nodes, options }: SwarmSetu
   const isCount = Number.isInteger(unreachable) && unreachable >= 0;
   const hasOnlyKnownFields = Object.keys(tolerance).every((field) => field in defaults);
   const isObject = !toleratesLoad(protocol) || typeof declared === "object";
-  if (isObject && isCount && hasOnlyKnownFields && Array.isArray(without) && messagesPerOperation >= 1)
+  if (isObject && isCount && hasOnlyKnownFields && Array.isArray(without) && messagesPerOperation >= 1) {
     return tolerance;
+  }
 
   const problem = `\`swarm.tolerates\` returned ${JSON.stringify(declared)} for a cluster of ${nodes.length}`;
   throw inputError(`the protocol ${name}`, problem, "It must return an object such as { unreachable: 1 }, or {}.");

@@ -12,7 +12,7 @@ function liveness(protocol: string, settings: object): string {
   return ["progress", "converged"].filter((name) => names.includes(name)).join(" ");
 }
 
-const flaky = { at: "1s", for: "1s", flaky: { loss: "30%" } };
+const flaky = { at: "1s", for: "1s", flaky: { nodes: "all", loss: "30%" } };
 const crash = { at: "0s", for: "700ms", crash: ["server-2", "server-3"] };
 const leave = (at: string, node: string) => ({ at, leave: node });
 

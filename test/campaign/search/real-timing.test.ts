@@ -16,6 +16,7 @@ import { isChecksum } from "../../../sim/run/lean.ts";
 import { promisesUnder } from "../../../sim/scenario/contract/guarantees.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { folderWith } from "../../cli/hunting.ts";
+import { INVARIANT_THAT_HOLDS } from "../../checks.ts";
 
 beforeEach(() => {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
@@ -26,6 +27,7 @@ beforeEach(() => {
 const tokens = (since: "askedAt" | "ctx.now") => `const duration = (ns) => ({ type: "duration", default: ns });
 export default {
   name: "tokens",
+  ${INVARIANT_THAT_HOLDS}
   options: { poll: duration(25e7), trust: duration(10e9), expiry: duration(15e9) },
   swarm: { nodes: [2], without: ["skew"] },
   boot: () => ({}),

@@ -6,6 +6,7 @@ import { expect, it } from "vitest";
 import { printed, splitbrain, start } from "../cli.ts";
 import { folderWith, moduleWith } from "../hunting.ts";
 import { slowCases } from "../../cases.ts";
+import { INVARIANT_THAT_HOLDS } from "../../checks.ts";
 
 const scenario = (more: string): string =>
   `version: 1\nduration: 1s\nworkload: { clients: 1, rate: 10/s }\nexpect: { invariants: true }\n${more}\n`;
@@ -103,7 +104,7 @@ it.each(["hunt s.yaml", ...slowCases("hunt ./mine.ts", "sweep s.yaml")])(
       "editor/swap": "",
       "s.yaml": scenario("protocol: ./mine.ts").replace("1s", "10s"),
       "lib/read.ts": "export const read = () => null;",
-      "mine.ts": `import { read } from "./lib/read.ts";\n${moduleWith("read();")}`,
+      "mine.ts": `import { read } from "./lib/read.ts";\n${moduleWith("read();", INVARIANT_THAT_HOLDS)}`,
     });
     const words = [...line.split(" "), "--runs=2", "--workers=1"];
     const { child, next, after } = watching(cwd, ...words);
