@@ -110,10 +110,11 @@ function causesText(mechanism: Mechanism, hasOutcome: boolean, handlerSentence: 
   return `${handlerSentence(handler)} ${text}`.trim();
 }
 
-/** Whether the selected step is the start of an outage. */
-function isOutageStep({ session, run }: RunView): boolean {
-  const step = run.story.summary?.steps[session.currentStep];
-  return step?.kind === "harm" && figureIn(run)?.outages.some(({ fromNs }) => fromNs === step.timeNs) === true;
+/** When the outage starts, if that is the selected step or the one that Play has reached. */
+function outageStepNs({ session, run }: RunView): number | undefined {
+  const step = run.story.summary?.steps[session.playedStep ?? session.currentStep];
+  if (step?.kind !== "harm") return undefined;
+  return figureIn(run)?.outages.find(({ fromNs }) => fromNs === step.timeNs)?.fromNs;
 }
 
 /** The title and the detail for the current selection. `words` is the text of the step, or else of the event. */
@@ -141,8 +142,9 @@ export function headingOf(view: RunView, words: string, handlerSentence: Handler
   // which the diagram shows.
   const hasExample = mechanism.example !== undefined;
   const exampleText = hasExample ? operationText(mechanism) : undefined;
-  if (isStep && exampleText !== undefined && isOutageStep(view)) {
-    const isEarlier = mechanism.operations[0]!.sentNs < run.story.summary!.steps[session.currentStep]!.timeNs;
+  const outageNs = outageStepNs(view);
+  if (isStep && exampleText !== undefined && outageNs !== undefined) {
+    const isEarlier = mechanism.operations[0]!.sentNs < outageNs;
     const sentWhen = isEarlier ? "before the outage" : "during the outage";
     const detail = `${restOfStep} ${causesText(mechanism, false, handlerSentence)}`;
     return [`Sent ${sentWhen}, ${exampleText}`, detail.trim()];
