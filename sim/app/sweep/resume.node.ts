@@ -65,7 +65,5 @@ function hasSameSettings({ plan, sweep, experiment }: NamedSweep, text: string, 
     return !design && cells.length === given.length && cells.every((cell, at) => isSameCell(cell, given[at]!));
   }
 
-  // Up to 0.19, a design also had a `revision`.
-  const asStored = JSON.stringify([cells, { ...design, revision: undefined }]);
-  return asStored === JSON.stringify([sweep.cells, sweep.design]);
+  return JSON.stringify([cells, design]) === JSON.stringify([sweep.cells, sweep.design]);
 }

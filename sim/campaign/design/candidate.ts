@@ -79,12 +79,13 @@ export function backlogIn(runs: readonly Outcome[]): string | undefined {
 
 /**
  * A sort key: 1 for a design with a growing backlog, and otherwise 0. Such a design ranks last, because a longer run
- * would change its figures. The key is always 0 in a search for the highest throughput, which overloads on purpose.
+ * would change its figures. The key is always 0 in a search for the highest throughput, which overloads on purpose, and
+ * in a search that an earlier release began, which must keep its winner.
  */
-export function overloadRank({ objective }: DesignPlan, backlog: string | undefined): number {
-  // `sign` is -1 if higher is better.
+export function overloadRank({ revision, objective }: DesignPlan, backlog: string | undefined): number {
+  // `sign` is -1 if higher is better. Only a search of an earlier release has no `revision`.
   const maximizesAmount = objective.sign < 0 && !objective.setting && !objective.isShare;
-  return Number(backlog !== undefined && !maximizesAmount);
+  return Number(backlog !== undefined && revision !== undefined && !maximizesAmount);
 }
 
 const isUnsafe = (outcome: Outcome): boolean =>
@@ -154,7 +155,7 @@ export class Candidate {
   #missesItsFaults(latest: Outcome): boolean {
     const isMiss = ({ remarks = [] }: Outcome): boolean => remarks.some(({ kind }) => kind === "fault.allMissed");
     const { length } = this.healthy;
-    if (length < 3 || !isMiss(latest)) return false;
+    if (this.#design.revision === undefined || length < 3 || !isMiss(latest)) return false;
     return 2 * this.healthy.filter(isMiss).length > length;
   }
 

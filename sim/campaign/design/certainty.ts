@@ -162,12 +162,13 @@ export function marginOf({ healthy, label }: RankedCell): string {
 
 /** What the search assumed or left untried. */
 export function assumptionsOf({ design, cells }: DesignSweep, ranking: Ranking, rows: readonly RankedCell[]): string[] {
-  const { survive, fixedRoles, isOrderUndeclared } = design;
+  const { survive, revision, fixedRoles, isOrderUndeclared } = design;
   const levels = new Set(
     rows.flatMap(({ cell }) => cells[cell]!.unguaranteed ?? []).filter((level) => !breakingRun(level, ranking.hunt)),
   );
   const checked = rows.flatMap(({ losses }) => losses.flatMap(({ runs }) => runs[0]?.checked ?? []));
   // A placement of nodes in regions has a label such as `eu + us`.
+  const isPlaced = cells.some(({ settings }) => (settings["nodes"] ?? settings["roles"])?.includes(" + "));
   const otherModelLimits = new Set(
     rows.flatMap(modelLimitsOf).filter((text) => text !== avoidableModelLimits(ranking)[0]),
   );
@@ -179,6 +180,7 @@ export function assumptionsOf({ design, cells }: DesignSweep, ranking: Ranking, 
     ({ runs: [run] }) => run?.faults["pause"] && run.checked?.some((name) => name.endsWith(".falseAlarms")),
   );
   const usesDefaultAvailability = survive && checked.length > 0 && !checked.includes("availability");
+  const isFromEarlierRelease = revision === undefined;
 
   return [
     checksOnlyLastWrites &&
@@ -195,5 +197,11 @@ export function assumptionsOf({ design, cells }: DesignSweep, ranking: Ranking, 
       `Trying each region as the ${listOf(fixedRoles)} needs too many cells, so the order of the regions' names decided; list fewer in \`among\`.`,
     isOrderUndeclared &&
       "Nodes are in the order of their regions' names. If the first one has a special role, declare the protocol's `positions` to try each region.",
+    isFromEarlierRelease &&
+      survive &&
+      "An earlier release began this search: a lost node's messages still arrive, which can hide lost writes.",
+    isFromEarlierRelease &&
+      isPlaced &&
+      "An earlier release began this search: a role such as the primary is in each cell's first region.",
   ].filter((sentence) => typeof sentence === "string");
 }

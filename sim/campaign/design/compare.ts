@@ -58,6 +58,7 @@ export function isTied(design: DesignPlan, rival: Runs, best: Runs, rivals: numb
  * that differ on every seed.
  */
 export function isAlwaysBehind(design: DesignPlan, rival: Runs, best: Runs): boolean {
+  if (design.revision === undefined) return false; // An earlier release began this search, and it keeps its result.
   // If the best design never had this harm, any of it in the rival is more than noise.
   const isNonzeroIn = (runs: Runs): boolean => valuesOf(design.objective, runs).some((value) => value !== 0);
   const minimizesMetric = design.objective.sign > 0 && !design.objective.setting;

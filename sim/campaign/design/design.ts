@@ -52,6 +52,8 @@ export interface DesignPlan extends Pick<DesignKeys, "asks" | "survive"> {
   readonly fixedRoles?: readonly string[] | undefined;
   /** `place` ordered the nodes of a user's protocol, which does not say whether their order matters. */
   readonly isOrderUndeclared?: true | undefined;
+  /** Journals of Splitbrain 0.10 and earlier lack it. Their losses only crash, and their nodes follow `among`. */
+  readonly revision?: 2 | undefined;
   readonly impossible: readonly ImpossibleCell[];
 }
 

@@ -224,8 +224,8 @@ function* stages(plan: DesignSweep, eligible: readonly Candidate[]): Generator<P
  */
 function marginRuns({ design, measure }: DesignSweep, [leader, next]: readonly Candidate[]): PlannedRun[] {
   // With `capacity`, each run is itself a search. Without a next design, more seeds could only fail a sweep that
-  // passed.
-  const needsMargin = design.objective.setting && next && !measure.includes("capacity");
+  // passed. A search begun by release 0.10 or earlier has no `revision`, and gets no such runs.
+  const needsMargin = design.objective.setting && design.revision && next && !measure.includes("capacity");
   return needsMargin ? healthyRuns(leader!, MARGIN_SEEDS) : [];
 }
 

@@ -84,9 +84,12 @@ export function rankingOf(plan: DesignSweep, { candidates, isComplete, hunts = [
   const finalists = qualified.filter(({ isConfirmed }) => isConfirmed || candidates.length === 1);
   const worstCase = (row: RankedCell): number => scoreOf(runCriterion(design), row.losses[0]?.objective);
   // A design has one risk for each constraint that held without a guarantee, one for a growing backlog, and one for
-  // discarded writes.
+  // discarded writes. A search begun by release 0.10 or earlier has no `revision`, and ignores risks to keep its
+  // winner.
   const risks = (row: RankedCell): number =>
-    unguaranteedIn(plan, row).length + Number(row.backlog !== undefined) + Math.sign(discardedIn(row));
+    design.revision
+      ? unguaranteedIn(plan, row).length + Number(row.backlog !== undefined) + Math.sign(discardedIn(row))
+      : 0;
   const tiedFinalists = finalists
     .filter((row, index) => index === 0 || isTied(design, row.runs, finalists[0]!.runs, finalists.length - 1))
     .filter((row) => !isAlwaysBehind(design, candidates[row.cell]!.healthy, candidates[finalists[0]!.cell]!.healthy))

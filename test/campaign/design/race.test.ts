@@ -76,19 +76,21 @@ test("a lead of three standard deviations wins outright in at least 18 of 20 tri
 
 test("a design that is worse on every seed does not tie, however noisy it is", async () => {
   const plan = planFor(2);
-  const { standings } = await ranked(plan, (cell, job) => y(cell === 0 ? 1 : job.index % 14 === 1 ? 1000 : 2));
+  const latest = { ...plan, design: { ...plan.design, revision: 2 } } as const;
+  const { standings } = await ranked(latest, (cell, job) => y(cell === 0 ? 1 : job.index % 14 === 1 ? 1000 : 2));
   expect(standings).toEqual(["best", "behind"]);
 });
 
 test("a rare harm does not tie with none", async () => {
   const plan = planFor(2);
-  expect((await ranked(plan, (_, { index }) => y(Number(index === 31)))).standings).toEqual(["best", "behind"]);
+  const latest = { ...plan, design: { ...plan.design, revision: 2 } } as const;
+  expect((await ranked(latest, (_, { index }) => y(Number(index === 31)))).standings).toEqual(["best", "behind"]);
 });
 
 test("a lowest setting that fails one run in ten does not win", async () => {
   const plan = planFor(3);
   const objective = { ...plan.design.objective, setting: { numbers: [1, 2, 3], unit: "count" } } as const;
-  const latest = { ...plan, repeat: 1, design: { ...plan.design, objective } } as const;
+  const latest = { ...plan, repeat: 1, design: { ...plan.design, objective, revision: 2 } } as const;
   const { standings, best } = await ranked(latest, (cell, { index }) =>
     cell === 0 && index === 30 ? fails("y") : y(1),
   );
@@ -100,7 +102,7 @@ test("a lowest setting that fails one run in ten does not win", async () => {
 test("a rival that violates an invariant in its hunt is not recommended", async () => {
   const plan = planFor(3);
   const limits = { zeroLimits: ["lost"], unguaranteedZeros: ["lost"], hunt: [{ path: "random", value: "{}" }] };
-  const design = { ...plan.design, huntRuns: 20, variants: 21 } as const;
+  const design = { ...plan.design, revision: 2, huntRuns: 20, variants: 21 } as const;
   const hunted = { ...plan, design, cells: plan.cells.map((cell) => ({ ...cell, ...limits })) };
   const ranking = await ranked(hunted, (cell, { overrides = [] }) => ({
     ...(overrides.length > 0 && cell < 2 && fails(cell === 0 ? "lost" : "invariants")),
