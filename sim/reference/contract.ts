@@ -12,7 +12,6 @@ import { declaredBounds, excludedFeatures, outageOptions, survivesDiskLoss } fro
 import { excusableUnder, promisesUnder } from "../scenario/contract/guarantees.ts";
 import { plainSetup } from "../scenario/contract/setup.ts";
 import { declaresSufficiency } from "../scenario/contract/sufficiency.ts";
-import { InputError } from "../scenario/reading/diagnostics.ts";
 import { flowText } from "../scenario/reading/written.ts";
 import { formatDuration } from "../text/units.ts";
 import type { Listed } from "./entry.ts";
@@ -58,7 +57,7 @@ export function contractRows(protocol: AnyProtocol): Listed[] {
   const byFeature = [...features].map((feature) => ({ setting: feature, names: Object.keys(under(feature)) }));
   const changes: Change[] = [...byFeature, ...guaranteesWithOtherOptions(protocol, options, nodes)];
   const excusable = excusableUnder(protocol, options, plainSetup(nodes));
-  const sufficiencies = sufficienciesOf(protocol);
+  const sufficiencies = sufficienciesAtBoot(protocol, { protocol: protocol.name });
 
   const rows = Object.entries(usual).map(([name, value]) => {
     const withdrawing = changes.filter(({ names }) => !names.includes(name));
@@ -76,16 +75,6 @@ export function contractRows(protocol: AnyProtocol): Listed[] {
     if (!(name in usual)) rows.push({ name, summary: `only with ${changesText(adding)}` });
   }
   return [...rows, { name: "assumes", summary: assumptionsOf(protocol, options).join("; ") || "nothing" }];
-}
-
-function sufficienciesOf(protocol: AnyProtocol): Map<string, Sufficiency> {
-  try {
-    return sufficienciesAtBoot(protocol, { protocol: protocol.name });
-  } catch (error) {
-    // Its default cluster may be invalid without some option.
-    if (error instanceof InputError) return new Map();
-    throw error;
-  }
 }
 
 function membersText(protocol: AnyProtocol, sufficiency: Sufficiency): string {

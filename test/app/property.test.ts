@@ -115,7 +115,7 @@ test("a hunt of a bundled scenario takes a variant from the current folder, and 
     // Without the option, each command would also try this check on 3,000 damaged states.
     "mine.ts": moduleOf("node.log.every((entry) => entry.trem !== 0)", "{ mayNeverFail: true }"),
     "variant.ts":
-      'import { protocols } from "splitbrain";\nexport default { ...protocols.raft, rules: { ...protocols.raft.rules, isUptoDate: () => true }, onStart() {} };',
+      'import { protocols } from "splitbrain";\nexport default { ...protocols.raft, rules: { ...protocols.raft.rules, isUptoDate: () => true }, onStart: (state, ctx) => protocols.raft.onStart(state, ctx) };',
   });
   const settings = ["raft/figure-8", "--set=protocol=./variant.ts", "--set=invariants=./mine.ts"];
   await json(cwd, "run", ...settings, "--no-trace");

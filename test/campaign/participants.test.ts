@@ -48,6 +48,6 @@ it("a hunt asks for progress after an upgrade, which is over at once", () => {
   const asking = askingForPromises(plan, commonScenario(plan, 1, registry), registry);
   expect([asking.notAsked, commonScenario(asking.plan, 1, registry).expect.map(({ type }) => type)]).toEqual([
     [],
-    ["invariants", "progress"],
+    ["invariants", "progress", "converged"],
   ]);
 });

@@ -61,7 +61,8 @@ describe("the package that npm pack makes, installed in an empty folder", () => 
       .filter((name) => name.includes(".") && !/^(guests\/programs\/native|services\/servers\/examples)\//.test(name));
     expect(new Set(others.map((name) => basename(name).replace(/.*\.(png|svg)$/, "a picture").replace(/.*\.md$/, "a page")))).toEqual(new Set(["a page", "protocol.ts", "swarm.ts",
       "client.ts", "drawn.ts", "live.ts", "metric.ts", "timeline.ts", "work.ts",
-      "client-side.ts", "sentences.ts", "shape.ts", "stays-live.ts", "a picture", "assessment.css", "document.css", "tokens.css"]));
+      "client-side.ts", "guarantee.ts", "sentences.ts", "shape.ts", "stays-live.ts",
+      "a picture", "assessment.css", "document.css", "tokens.css"]));
   });
 
   it("can also be installed globally, and from git, as the README says", { ...slow, timeout: 600_000 }, () => {

@@ -146,7 +146,7 @@ table("expectations", [
   ["an unknown one", "expect: { fast: true }", "3:11 unknown expectation or metric `fast`"],
   ["a misspelt level", "expect: { linearisable: true }", "3:11 unknown expectation or metric `linearisable`, did you mean `linearizable`?"],
   ["a misspelt metric", 'expect: { latency.q95: "< 5ms" }', "3:11 unknown expectation or metric `latency.q95`, did you mean `latency.p95`?"],
-  ["a level that is neither", "expect: { linearizable: maybe }", "3:25 expected true, false or off, found `maybe`"],
+  ["a level that is neither", "expect: { linearizable: maybe }", "3:25 expected true, false, off or ifApplies, found `maybe`"],
   ["invariants that are neither", "expect: { invariants: none }", "3:23 expected true, false or off, found `none`"],
   ["a metric without a comparison", "expect: { availability: 95% }", '3:25 expected a comparison such as ">= 95%", found `95%`'],
   ["a metric in a wrong unit", 'expect: { availability: ">= 5ms" }', "3:29 expected a percentage such as 1% or 0.5%, found `5ms`"],

@@ -40,8 +40,12 @@ export function formatSummary(entry: ProtocolEntry, name: string, style: Style):
   const full = formatEntry(entry, style);
   if (full.split("\n").length <= SCREEN_LINES) return full;
 
-  // Each section gets about two lines.
-  const room = 2 * (style.columns - LABEL_COLUMNS) - COUNT_COLUMNS;
+  const roomy = summaryWith(/* linesPerSection */ 2, entry, name, style);
+  return roomy.split("\n").length <= SCREEN_LINES ? roomy : summaryWith(/* linesPerSection */ 1, entry, name, style);
+}
+
+function summaryWith(linesPerSection: number, entry: ProtocolEntry, name: string, style: Style): string {
+  const room = linesPerSection * (style.columns - LABEL_COLUMNS) - COUNT_COLUMNS;
   const rows = sections.flatMap((title) => {
     // A real system's name for an option is an alias if a scenario may write it, and otherwise only a counterpart.
     const aliases = (isAccepted: boolean): string => firstNames(Object.keys(aliasesIn(entry, isAccepted)), room);

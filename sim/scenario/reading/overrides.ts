@@ -40,7 +40,7 @@ function keepInvariantNames({ yaml }: ScenarioDocument, replacement: string): vo
   if (!isOfProtocol || !isSeq(listed) || !isModule(replacement)) return;
 
   const namesModule = listed.items.some((item) => isModule(String(item)));
-  if (!namesModule && listed.items.length > 0) yaml.set("requiredInvariants", listed);
+  if (!namesModule && listed.items.length > 0) yaml.set(yaml.createNode("requiredInvariants"), listed);
 }
 
 /** Comparisons need no quotes here: a shell has taken them away. */

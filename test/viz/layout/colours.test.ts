@@ -110,7 +110,8 @@ test("a read is marked stale if its value was overwritten before it began", () =
 });
 
 test("each side of a comparison gets the other's checks, and is named by what differs", () => {
-  const raft = traceOf(split("protocol: raft\nexpect: { linearizable: true }"));
+  const checks = "expect: { linearizable: true, converged: off }";
+  const raft = traceOf(split(`protocol: raft\n${checks}`));
   const register = traceOf(split("protocol: lww-register\nexpect: { converged: { within: 1s } }"));
   const { added, differences } = commonGround(raft, register);
   expect(added).toMatchObject({
@@ -118,7 +119,7 @@ test("each side of a comparison gets the other's checks, and is named by what di
     b: [{ name: "linearizable", status: "fail" }],
   });
   expect(differences).toEqual([{ path: "protocol", a: "raft", b: "lww-register" }]);
-  const tuned = traceOf(split("protocol: raft\noptions: { preVote: true }\nexpect: { linearizable: true }"));
+  const tuned = traceOf(split(`protocol: raft\noptions: { preVote: true }\n${checks}`));
   expect(runNames(commonGround(raft, tuned).differences)).toEqual(["preVote=unset", "preVote=true"]);
 });
 
