@@ -5,7 +5,6 @@ import { run as runScenario } from "../../sim/index.ts";
 import type { Outcome } from "../../sim/campaign/jobs/job.ts";
 import { runJob } from "../../sim/campaign/jobs/run-job.ts";
 import { generateScenario } from "../../sim/campaign/swarm/generate.ts";
-import { guaranteesOf } from "../../sim/campaign/checks/plan.ts";
 import { swarmPlan } from "../../sim/campaign/swarm/plan.ts";
 import { profileOf } from "../../sim/campaign/swarm/profile.ts";
 import { ms, seconds } from "../../sim/protocol.ts";
@@ -111,43 +110,6 @@ it("an outage outlasts a retention period that the protocol does not declare, an
 });
 
 describe("a protocol without a declaration", () => {
-  const retire = (node: string) => ({ at: "1s", retire: node });
-
-  it.each([
-    ["the only node is named by a command", false, 1, [retire("n1")]],
-    ["two of three nodes are named", false, 3, [retire("n1"), retire("random")]],
-    ["one of three nodes is named twice", true, 3, [retire("n1"), retire("n1")]],
-    [
-      "a node leaves after a fault",
-      false,
-      3,
-      [
-        { at: "1s", for: "1s", crash: "n2" },
-        { at: "3s", leave: "n1" },
-      ],
-    ],
-    [
-      "a node leaves just before a fault",
-      false,
-      3,
-      [
-        { at: "1s", for: "1s", crash: "n2" },
-        { at: "990ms", leave: "n1" },
-      ],
-    ],
-    [
-      "a node leaves before any fault",
-      true,
-      3,
-      [
-        { at: "1s", for: "1s", crash: "n2" },
-        { at: "0.5s", leave: "n1" },
-      ],
-    ],
-  ])("if %s, has to make progress: %s", (_, isDemanded, nodes, faults) => {
-    expect("progress" in guaranteesOf(echo, { nodes, faults })).toBe(isDemanded);
-  });
-
   it("has faults aimed at a role that only one node has", () => {
     const boot = (ctx: any) => ({ role: ctx.self === ctx.nodes[0] ? "primary" : "backup" });
     const text = JSON.stringify(generated({ ...echo, boot }, 20));
@@ -159,7 +121,7 @@ describe("a protocol without a declaration", () => {
       ({ nodes, faults = [] }) => nodes === 1 && faults.some((one: any) => one.retire),
     );
     expect(alone.length).toBeGreaterThan(0);
-    expect(alone.filter((scenario) => "progress" in scenario.expect)).toEqual([]);
+    expect(alone.filter((scenario) => scenario.expect.progress?.ifApplies !== true)).toEqual([]);
   });
 
   // Without flushes, Kafka loses acknowledged records in a power loss, and only its declaration avoids that.

@@ -120,7 +120,8 @@ describe("a script of transactions", () => {
 
 describe("the versions that Raft reports of transactions", () => {
   const LEVELS = ["strictSerializable", "serializable", "snapshotIsolation"];
-  const stale = { options: { mutant: "local-reads" }, nodes: 5, faults: [{ at: "500ms", for: "1200ms", isolate: "leader" }], expect: {} };
+  const stale = { options: { mutant: "local-reads" }, nodes: 5, faults: [{ at: "500ms", for: "1200ms", isolate: "leader" }],
+    expect: {}, guarantees: "off" };
   /** Verdicts with what is reported, and without. */
   const both = (history: readonly HistoryEvent[], model: string, consistency: string, budget?: number): [string, string | undefined, string] => {
     const white = check(history, { model, consistency, budget });

@@ -29,6 +29,19 @@ const SCREEN_LINES = 40;
 const LABEL_COLUMNS = 16;
 const COUNT_COLUMNS = 28;
 
+interface Layout {
+  readonly linesPerSection: number;
+  /** How many commands for further details it shows. */
+  readonly commands: number;
+}
+
+/** A summary takes the first that fits a screen. The contract is never shortened. */
+const LAYOUTS: readonly Layout[] = [
+  { linesPerSection: 2, commands: 3 },
+  { linesPerSection: 1, commands: 3 },
+  { linesPerSection: 1, commands: 1 },
+];
+
 const joinBlocks = (blocks: readonly string[]): string => blocks.filter((block) => block !== "").join("\n\n");
 
 export function formatEntry(entry: Entry, style: Style): string {
@@ -40,11 +53,11 @@ export function formatSummary(entry: ProtocolEntry, name: string, style: Style):
   const full = formatEntry(entry, style);
   if (full.split("\n").length <= SCREEN_LINES) return full;
 
-  const roomy = summaryWith(/* linesPerSection */ 2, entry, name, style);
-  return roomy.split("\n").length <= SCREEN_LINES ? roomy : summaryWith(/* linesPerSection */ 1, entry, name, style);
+  const summaries = LAYOUTS.map((layout) => summaryIn(layout, entry, name, style));
+  return summaries.find((summary) => summary.split("\n").length <= SCREEN_LINES) ?? summaries.at(-1)!;
 }
 
-function summaryWith(linesPerSection: number, entry: ProtocolEntry, name: string, style: Style): string {
+function summaryIn({ linesPerSection, commands }: Layout, entry: ProtocolEntry, name: string, style: Style): string {
   const room = linesPerSection * (style.columns - LABEL_COLUMNS) - COUNT_COLUMNS;
   const rows = sections.flatMap((title) => {
     // A real system's name for an option is an alias if a scenario may write it, and otherwise only a counterpart.
@@ -72,7 +85,7 @@ function summaryWith(linesPerSection: number, entry: ProtocolEntry, name: string
     protocolFacts(entry, style),
     contractSection(entry, style),
     `${style.paint.bold("Sections")}\n${factTable(Object.fromEntries(rows), style)}`,
-    section("Details", furtherCommands, style),
+    section("Details", furtherCommands.slice(-commands), style),
   ]);
 }
 

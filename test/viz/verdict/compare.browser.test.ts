@@ -7,7 +7,7 @@ import { parse } from "../../determinism/scenarios.ts";
 import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn, replayDrawn, settled } from "../idle.ts";
 
-/** Small, so that the page runs it quickly. */
+/** Small, so that the page runs it quickly. Without guarantees, a change does not lengthen it. */
 const text = `version: 1
 name: Steady
 protocol: raft
@@ -17,6 +17,7 @@ seed: 4
 duration: 2s
 workload: { clients: 2, rate: 50/s, until: 1500ms }
 expect: { invariants: true }
+guarantees: off
 `;
 
 /** The worker adds items to the menu, which moves the others. */
