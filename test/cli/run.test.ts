@@ -35,7 +35,7 @@ describe("splitbrain run", () => {
     const cwd = folderWith({ "small.yaml": small });
     const { code, stdout, stderr } = await splitbrain(["run", "small.yaml"], { cwd });
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
-    for (const part of ["Small and quick", "raft · 3 nodes · 1 client · seed 1", "is isolated from all other nodes", "✓ linearizable", "PASS: all 3 expectations held"]) expect(stdout).toContain(part);
+    for (const part of ["Small and quick", "raft · 3 nodes · 1 client · seed 1", "is isolated from all other nodes", "✓ linearizable", "PASS: all 4 expectations held"]) expect(stdout).toContain(part);
     expect(stdout).toContain("splitbrain view .splitbrain/small-seed1.trace");
     expect(readdirSync(cwd).sort()).toEqual([".splitbrain", "small.yaml"]);
     expect(outputsIn(join(cwd, ".splitbrain"))).toEqual(["small-seed1.history.jsonl", "small-seed1.trace"]);
@@ -101,7 +101,7 @@ describe("splitbrain run", () => {
     const { code, stdout } = await splitbrain(["run", "small.yaml"], { cwd });
     expect(code).toBe(1);
     expect(stdout).toContain("✗ latency.p50");
-    expect(stdout).toContain("FAIL: 1 of 4 expectations did not hold (latency.p50)");
+    expect(stdout).toContain("FAIL: 1 of 5 expectations did not hold (latency.p50)");
   });
 
   it("says the verdict in one line with --quiet, and what failed below it", async () => {

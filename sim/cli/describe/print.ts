@@ -31,15 +31,15 @@ const COUNT_COLUMNS = 28;
 
 interface Layout {
   readonly linesPerSection: number;
-  /** How many commands for further details it shows. */
-  readonly commands: number;
+  /** Leaves out the options' counterparts, and every further command but `--long`. */
+  readonly isMinimal: boolean;
 }
 
 /** A summary takes the first that fits a screen. The contract is never shortened. */
 const LAYOUTS: readonly Layout[] = [
-  { linesPerSection: 2, commands: 3 },
-  { linesPerSection: 1, commands: 3 },
-  { linesPerSection: 1, commands: 1 },
+  { linesPerSection: 2, isMinimal: false },
+  { linesPerSection: 1, isMinimal: false },
+  { linesPerSection: 1, isMinimal: true },
 ];
 
 const joinBlocks = (blocks: readonly string[]): string => blocks.filter((block) => block !== "").join("\n\n");
@@ -57,7 +57,7 @@ export function formatSummary(entry: ProtocolEntry, name: string, style: Style):
   return summaries.find((summary) => summary.split("\n").length <= SCREEN_LINES) ?? summaries.at(-1)!;
 }
 
-function summaryIn({ linesPerSection, commands }: Layout, entry: ProtocolEntry, name: string, style: Style): string {
+function summaryIn({ linesPerSection, isMinimal }: Layout, entry: ProtocolEntry, name: string, style: Style): string {
   const room = linesPerSection * (style.columns - LABEL_COLUMNS) - COUNT_COLUMNS;
   const rows = sections.flatMap((title) => {
     // A real system's name for an option is an alias if a scenario may write it, and otherwise only a counterpart.
@@ -65,7 +65,7 @@ function summaryIn({ linesPerSection, commands }: Layout, entry: ProtocolEntry, 
     if (title === "aliases") {
       return [
         [title, aliases(/* isAccepted */ true)],
-        ["counterparts", aliases(/* isAccepted */ false)],
+        ["counterparts", isMinimal ? "" : aliases(/* isAccepted */ false)],
       ];
     }
     if (title === "guarantees") return [];
@@ -85,7 +85,7 @@ function summaryIn({ linesPerSection, commands }: Layout, entry: ProtocolEntry, 
     protocolFacts(entry, style),
     contractSection(entry, style),
     `${style.paint.bold("Sections")}\n${factTable(Object.fromEntries(rows), style)}`,
-    section("Details", furtherCommands.slice(-commands), style),
+    section("Details", isMinimal ? furtherCommands.slice(-1) : furtherCommands, style),
   ]);
 }
 

@@ -238,7 +238,7 @@ test("a write that a leader accepted before it stepped down has an unknown outco
   const [write, read] = session.frame().steps.flatMap((step) => step.outcomes ?? []);
   expect(read!.text).toBe("read 1");
   expect(write).toMatchObject({
-    text: expect.stringMatching(/^had an unknown outcome after \S+ \(redirected\)$/),
+    text: expect.stringMatching(/^had an unknown outcome after \S+ \(declined\)$/),
     why: `n${leader + 1} stepped down before it could answer. The client cannot tell whether it took effect.`,
   });
 });
