@@ -231,16 +231,21 @@ test("`fields` that never change are reported", () => {
 test("a misspelled top-level field gets the same sentence in either form and from either origin", () => {
   printed();
   const sentence = "the invariant “x” reads `wirtes`, which was always undefined";
+  const unknown = [{ verdict: "unknown", detail: expect.stringContaining(sentence) }];
   const isWrong = (node: any): boolean => node.writes < 0 || node.wirtes < 0;
   const forms = [
     defineInvariant("x", (node) => !isWrong(node)),
     { ...full({ onChange: (_, node, view) => (isWrong(view.shown(node)) ? breach : undefined) }), name: "x" },
   ];
   for (const invariant of forms) {
-    expect(remarksOn({ ...valueOf(PROTOCOL), invariants: [invariant] })).toEqual([sentence]);
     const added = run({ version: 1, protocol: valueOf(PROTOCOL), ...SHORT }, { invariants: [invariant] });
-    expect(added.expectations).toMatchObject([{ verdict: "unknown", detail: expect.stringContaining(sentence) }]);
+    expect(added.expectations).toMatchObject(unknown);
   }
+
+  // A protocol's invariant in the full form records no reads, so only the probe finds the field.
+  const [withPredicate, withFullForm] = forms.map((invariant) => ({ ...valueOf(PROTOCOL), invariants: [invariant] }));
+  expect(run({ version: 1, protocol: withPredicate, ...SHORT }).expectations).toMatchObject(unknown);
+  expect(remarksOn(withFullForm)).toEqual([sentence]);
 });
 
 test("with `probe`, `run` prints a check whose event never occurred", () => {

@@ -157,7 +157,7 @@ it("recovery.time is the time from the last end or lasting beginning of a fault 
     }
     expect(answered.size).toBe(3);
     expect([seed, result.metrics["recovery.timeNs"]]).toEqual([seed, Math.max(...answered.values()) - since]);
-    expect(result.expectations.map(({ verdict }) => verdict)).toEqual(["pass", "pass", "pass"]);
+    expect(result.expectations.map(({ verdict }) => verdict)).toEqual(["pass", "pass", "pass", "pass"]);
   }
 });
 
