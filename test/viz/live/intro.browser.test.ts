@@ -42,6 +42,12 @@ function verdictsOfRun(source: string): { [check: string]: string } {
   ]);
 }
 
+/** A guarantee of convergence has a chip, although `verdictsOfRun` turns the guarantees off. */
+function convergenceInRun(source: string): string | undefined {
+  const { result } = run(scenarioFrom(source, { name: "intro", seed: undefined, overrides: [] }));
+  return result.expectations.find(({ name }) => name === "converged")?.verdict;
+}
+
 test("every bundled protocol has a summary and a Show me", () => {
   expect(Object.keys(protocols).filter((name) => !protocols[name]!.summary || !introOf(name))).toEqual([]);
 });
@@ -67,7 +73,8 @@ for (let first = 0; first < intros.length; first += PER_PAGE) {
         const expected = verdictsOfRun(source);
         // A protocol without invariants has no chip for them, and one without replicas none for lost writes.
         const shown = { invariants: "pass", "writes.lost": "pass", ...Object.fromEntries(chips) };
-        expect.soft(shown, protocol).toEqual({ "writes.lost": "pass", ...expected });
+        const converged = "converged" in shown ? convergenceInRun(source) : undefined;
+        expect.soft(shown, protocol).toEqual({ "writes.lost": "pass", converged, ...expected });
       }
     },
     LAPTOP,

@@ -110,9 +110,10 @@ browserTest(
       expect(await page.locator(".row-heading .suspect-tag").count()).toBe(1);
       // The steps' numbers are hidden, so the note names the node and its handler.
       expect(await page.locator(".summary-note.is-suspect").textContent()).toMatch(/^Suspect: n\d's /);
-      expect(await page.locator(".summary-body").evaluate((element) => element.scrollTop)).toBe(0);
-      // Only the last step, which states the violation.
+      // Only the last step, which states the violation. The list has scrolled to it.
       expect(await page.locator(".step:visible").count()).toBe(1);
+      const list = (await page.locator(".summary-body").boundingBox())!;
+      expect((await page.locator(".step:visible").boundingBox())!.y).toBeLessThan(list.y + list.height);
       const row = page.locator(".story-row", { has: page.locator(".row-heading", { hasText: "n1 restarts" }) });
       await row.locator(".row-heading").click();
       await expect.poll(() => row.locator(".row-heading").getAttribute("aria-current")).toBe("true");
