@@ -1,4 +1,6 @@
 /** A position in a run, as the user types it: `#4112` is an event, and `7.3s` a time. */
+import { equal } from "../../sim/data/equal.ts";
+import { formatInstant } from "../../sim/text/times.ts";
 import { parseDuration, QuantityError } from "../../sim/scenario/values/quantities.ts";
 import { formatStepTimes } from "../../sim/text/times.ts";
 import type { Run } from "../model/run.ts";
@@ -47,14 +49,17 @@ export function eventPrintedAt(run: Run, { timeNs, precisionNs }: TypedTime): nu
     if (printsIt(last)) return summary?.steps.findLast(({ event }) => printsIt(event))?.event ?? last;
   }
 
+  // `2s` is printed for exactly that time, and `2.000s` for one that is near it.
+  const isTyped = (label: string): boolean => equal(targetOf(label), { timeNs, precisionNs });
   for (const steps of stepLists) {
     const labels = formatStepTimes(steps?.map((step) => step.timeNs) ?? []);
-    const index = labels.findLastIndex((label) => (targetOf(label) as TypedTime | undefined)?.timeNs === timeNs);
+    const index = labels.findLastIndex(isTyped);
     if (index >= 0) return steps![index]!.event;
   }
 
   // A time such as `7.3s` is a position, and no pane prints an event that way.
   if (precisionNs > MILLISECOND_NS) return undefined;
   const nearest = [run.eventAt(timeNs), run.eventAt(timeNs + precisionNs / 2 - 1)];
-  return nearest.find((event) => Math.abs(run.timeOf(event) - timeNs) <= precisionNs / 2);
+  const printed = [...nearest, run.eventAt(timeNs - 1)].find((event) => isTyped(formatInstant(run.timeOf(event))));
+  return printed ?? nearest.find((event) => Math.abs(run.timeOf(event) - timeNs) <= precisionNs / 2);
 }

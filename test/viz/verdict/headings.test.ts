@@ -35,7 +35,12 @@ function checkTypedTimes({ run, summary: { steps }, events }: Replay): void {
   const printedAfter = (typed: string): string[] => {
     expect(finder.goToTarget(typed), typed).toBeUndefined();
     const { id, time } = events[session.event]!;
-    return [momentText(time), formatInstant(time), ...labels.filter((_, at) => steps[at]!.event === id)];
+    const { summary, sequence = [] } = run.story;
+    const lists = [steps, summary?.rows ?? [], sequence.filter(({ type }) => type !== "fold")];
+    const listed = lists.flatMap((list) =>
+      formatStepTimes(list.map(({ timeNs }) => timeNs)).filter((_, at) => list[at]!.event === id),
+    );
+    return [momentText(time), formatInstant(time), ...listed];
   };
 
   const sample = events.filter(({ id }) => id % Math.ceil(events.length / 60) === 0);
