@@ -1,8 +1,6 @@
 /** A position in a run, as the user types it: `#4112` is an event, and `7.3s` a time. */
-import { equal } from "../../sim/data/equal.ts";
-import { formatInstant } from "../../sim/text/times.ts";
 import { parseDuration, QuantityError } from "../../sim/scenario/values/quantities.ts";
-import { formatStepTimes } from "../../sim/text/times.ts";
+import { formatInstant, formatStepTimes } from "../../sim/text/times.ts";
 import type { Run } from "../model/run.ts";
 
 export interface TypedTime {
@@ -50,7 +48,10 @@ export function eventPrintedAt(run: Run, { timeNs, precisionNs }: TypedTime): nu
   }
 
   // `2s` is printed for exactly that time, and `2.000s` for one that is near it.
-  const isTyped = (label: string): boolean => equal(targetOf(label), { timeNs, precisionNs });
+  const isTyped = (label: string): boolean => {
+    const printed = targetOf(label) as TypedTime | undefined;
+    return printed?.timeNs === timeNs && printed.precisionNs === precisionNs;
+  };
   for (const steps of stepLists) {
     const labels = formatStepTimes(steps?.map((step) => step.timeNs) ?? []);
     const index = labels.findLastIndex(isTyped);
