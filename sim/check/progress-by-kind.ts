@@ -1,23 +1,20 @@
 /**
- * Progress of each kind of operation. Reads that succeed must not hide writes that never complete.
+ * When each kind of operation recovered from the last fault. Reads that succeed must not hide writes that do not.
  *
  * A kind is an operation's name, such as `write`. Each kind's attempts are tracked from the last fault until one of
  * them completes. The recovery is the first completion, of any kind, of an operation that started after that fault.
  *
  * `progress.ts` calls `invoke` and `end` for each operation, and `restart` when a fault starts or ends. The other
- * methods are queries, in which `withinNs` is the time allowed for a completion and `endNs` is the end of the run.
+ * methods are queries, in which `endNs` is the end of the run.
  */
 import type { TraceEvent } from "../trace/event.ts";
 
 /** The attempts of one kind of operation since the last fault. Times are -1 until they occur. */
-export interface Attempts {
+interface Attempts {
   /** The kind. */
   readonly f: string;
   readonly firstNs: number;
-  readonly firstEvent: number;
   count: number;
-  /** Those that the client gave up when it was redirected, because it does not retry. */
-  redirected: number;
   completedNs: number;
   /** The last failure or timeout before `completedNs`. */
   failedNs: number;
@@ -32,31 +29,24 @@ const MIN_ATTEMPTS = 3;
 /** An operation that has waited less may be merely in flight. */
 export const LONG_WAIT_NS = 1_000_000_000;
 
-/** The node that a redirect names might have served these few attempts. */
-const wasOnlyRedirected = ({ count, redirected }: Attempts): boolean => redirected === count && count < MIN_ATTEMPTS;
-
 export class ProgressByKind {
   readonly #attempts = new Map<string, Attempts>();
-  /** The kinds that have completed at any time of the run. */
-  readonly #everCompleted = new Set<string>();
   /** By kind: all attempts of the run. */
   readonly #totals = new Map<string, number>();
-  #sinceNs = 0;
   /** Operation numbers: the next one, the first after the last fault, and the first after the recovery from it. */
   #next = 0;
   #first = 0;
   #firstAfterRecovery = Infinity;
 
   /** A fault started or ended, so earlier attempts no longer count. */
-  restart(timeNs: number): void {
+  restart(): void {
     this.#attempts.clear();
-    this.#sinceNs = timeNs;
     this.#first = this.#next;
     this.#firstAfterRecovery = Infinity;
   }
 
   /** Here and in `end`, `operation` is the operation's position among the invocations. */
-  invoke({ name: f, time: firstNs, id: firstEvent }: TraceEvent, operation: number): void {
+  invoke({ name: f, time: firstNs }: TraceEvent, operation: number): void {
     this.#next = Math.max(this.#next, operation + 1);
     this.#totals.set(f, (this.#totals.get(f) ?? 0) + 1);
 
@@ -66,9 +56,7 @@ export class ProgressByKind {
       this.#attempts.set(f, {
         f,
         firstNs,
-        firstEvent,
         count: 1,
-        redirected: 0,
         completedNs: -1,
         failedNs: -1,
         failedAfterRecovery: false,
@@ -77,8 +65,7 @@ export class ProgressByKind {
   }
 
   /** Records an outcome. An operation from before the last fault, or of a kind that has since completed, is ignored. */
-  end({ name, time, reason }: TraceEvent, operation: number, isCompleted: boolean): void {
-    if (isCompleted) this.#everCompleted.add(name);
+  end({ name, time }: TraceEvent, operation: number, isCompleted: boolean): void {
     const attempts = this.#attempts.get(name);
     if (attempts === undefined || operation < this.#first || attempts.completedNs >= 0) return;
 
@@ -87,7 +74,6 @@ export class ProgressByKind {
       this.#firstAfterRecovery = Math.min(this.#firstAfterRecovery, this.#next);
       return;
     }
-    if (reason === "redirected") attempts.redirected += 1;
     attempts.failedNs = time;
     attempts.failedAfterRecovery ||= operation >= this.#firstAfterRecovery;
   }
@@ -125,37 +111,7 @@ export class ProgressByKind {
     return late.sort((a, b) => b.completedNs - a.completedNs)[0];
   }
 
-  /** The first kind that made no progress in time. */
-  stalled(withinNs: number, endNs: number): Attempts | undefined {
-    const decidable = [...this.#attempts.values()].filter((attempts) => !wasOnlyRedirected(attempts));
-    return decidable.find((attempts) => this.#isStalled(attempts, withinNs, endNs));
-  }
-
-  /** The first kind whose attempts show neither progress nor a stall, because they were all redirected. */
-  get onlyRedirected(): string | undefined {
-    return [...this.#attempts.values()].find(wasOnlyRedirected)?.f;
-  }
-
-  /**
-   * Whether a kind made no progress within `withinNs`. A single early failure is not enough. For example, a rare
-   * compare-and-set that worked earlier, fails once during the recovery, and is not tried again, has not stalled.
-   */
-  #isStalled(
-    { f, firstNs, completedNs, failedNs, failedAfterRecovery }: Attempts,
-    withinNs: number,
-    endNs: number,
-  ): boolean {
-    const dueNs = firstNs + withinNs;
-    const hasFailed = failedNs >= 0;
-    // A late completion is excused only if an attempt failed before it was due, and none failed later.
-    if (completedNs >= 0) return completedNs > dueNs && (!hasFailed || failedNs > dueNs);
-    // The attempts are still in flight: a stall if the run lasted until they were due.
-    if (!hasFailed) return dueNs <= endNs;
-
-    // Attempts failed, and none has completed since the last fault. That is a stall if one failed after the deadline,
-    // if one failed although other kinds worked again, or if this kind never worked.
-    const deadlineNs = this.#sinceNs + withinNs;
-    if (deadlineNs > endNs) return false;
-    return failedNs >= deadlineNs || failedAfterRecovery || !this.#everCompleted.has(f);
+  hasCompleted(f: string): boolean {
+    return (this.#attempts.get(f)?.completedNs ?? -1) >= 0;
   }
 }

@@ -26,7 +26,7 @@ export interface JudgedRun extends Judgement {
 
 /**
  * The hooks are in the order of their calls, and every observer finishes one before the next starts. Only `baseline`,
- * `control` and `explain` may start other runs, and only `review` calls them.
+ * `control` and `explain` may start runs of other scenarios, and only `review` calls them.
  */
 export interface Observer {
   readonly sinks?: readonly TraceSink[];

@@ -10,6 +10,7 @@ import { CPU_LIMIT } from "../runtime/program-settings.ts";
 import { isProgram } from "../runtime/program.ts";
 import type { Luck } from "../scenario/cluster/luck.ts";
 import type { RunResult } from "../result/result.ts";
+import type { Override } from "../scenario/reading/overrides.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { World, type WorldOptions } from "../world/world.ts";
 import { lastOperationNs, type Ending } from "./ending.ts";
@@ -42,6 +43,8 @@ export interface RunOutcome {
   readonly levels: { readonly [level: string]: VerdictKind };
   readonly backlog?: Backlog;
   readonly story?: FailureStory | undefined;
+  /** If a liveness check failed in a copy of the run: the settings that put the failure into the run itself. */
+  readonly continuation?: readonly Override[] | undefined;
   /** In a sweep: the first faults that the scenario lists. */
   readonly begunFaults?: readonly BegunFault[];
   readonly listedFaults: readonly ListedFault[];

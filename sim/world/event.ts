@@ -1,4 +1,5 @@
 import type { RequestTimer } from "../runtime/requests/requester.ts";
+import type { Insistence } from "./config.ts";
 import type { CardEvent } from "./network/cards.ts";
 import type { TcpEvent } from "./network/tcp/connection.ts";
 import type { UserTimeout } from "./network/tcp/transport.ts";
@@ -23,6 +24,7 @@ export type WorldEvent =
   | { readonly type: "diskError"; readonly node: number }
   | { readonly type: "served"; readonly node: number; readonly serial: number }
   | { readonly type: "arrival"; readonly client: number; readonly extraFor?: number }
+  | { readonly type: "insist"; readonly insistence: Insistence }
   | RequestTimer
   | { readonly type: "timeout"; readonly client: number; readonly operation: number }
   | { readonly type: "fault"; readonly index: number; readonly occurrence: number; readonly cause: number; readonly emitter?: number }

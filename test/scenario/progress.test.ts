@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { Progress } from "../../sim/check/progress.ts";
+import { verdictOfHistory } from "../../sim/check/progress-suspects.ts";
+import { secondsText } from "../../sim/check/words.ts";
 import { TraceEvent } from "../../sim/trace/event.ts";
 import { runScenario } from "./running.ts";
 import { mistakes, scenarioOf } from "./support.ts";
@@ -14,10 +16,21 @@ interface Happening extends Partial<TraceEvent> {
   readonly time: number;
 }
 
-function recoveryFrom(events: readonly Happening[]): Progress {
-  const recovery = new Progress();
+function recoveryFrom(events: readonly Happening[], withinNs = 100): Progress {
+  const recovery = new Progress({ withinNs, isRead: (f) => f === "read" });
   events.forEach((event, id) => recovery.event(Object.assign(new TraceEvent(), { id }, event)));
   return recovery;
+}
+
+/** As in a run that cannot be copied. */
+function verdictWithoutCopy(events: readonly Happening[], endNs: number, withinNs = 100) {
+  const progress = recoveryFrom(events, withinNs);
+  const sinceNs = events.findLast(({ kind }) => kind === "fault" || kind === "faultEnd")?.time ?? 0;
+  const period = { sinceNs, endNs, lingersUntilNs: 0, isLast: true, servesEveryKey: true };
+  const suspects = progress.suspects(period, secondsText);
+  const stall = suspects.find((suspect) => verdictOfHistory(suspect) === "fail");
+  if (stall !== undefined) return progress.failure(stall, { nameOf: clientOf, format: secondsText });
+  return progress.verdict(endNs, secondsText, suspects.find((suspect) => verdictOfHistory(suspect) === "unknown"));
 }
 
 const invoke = (time: number, node: number, operation: number): Happening => ({ kind: "invoke", time, node, operation });
@@ -28,11 +41,10 @@ const faultEnd = (time: number): Happening => ({ kind: "faultEnd", time });
 
 /** The verdict with 100 allowed, at the end of a run of 1000. */
 const judged = (events: readonly Happening[], end = 1000): readonly [verdict: string, time: number | null] => {
-  const recovery = recoveryFrom(events);
-  return [recovery.verdict(100, end, clientOf).verdict, recovery.timeToRecover()];
+  return [verdictWithoutCopy(events, end).verdict, recoveryFrom(events).timeToRecover()];
 };
 
-describe("progress after the last fault", () => {
+describe("progress after the last fault, by the history alone", () => {
   it("is made when every client has an answer in time: the later one counts, 80", () => {
     expect(judged([fault(100), faultEnd(500), invoke(510, C1, 0), invoke(520, C2, 1), ok(540, C1, 0), ok(580, C2, 1)])).toEqual(["pass", 80]);
   });
@@ -47,7 +59,7 @@ describe("progress after the last fault", () => {
   it("a comparison that was false is an answer; a refusal is none", () => {
     const mismatch: Happening = { kind: "fail", time: 550, node: C1, operation: 0, reason: "mismatch" };
     expect(judged([faultEnd(500), invoke(510, C1, 0), mismatch])).toEqual(["pass", 50]);
-    expect(judged([faultEnd(500), invoke(510, C1, 0), { ...mismatch, reason: "no leader" }])).toEqual(["fail", null]);
+    expect(judged([faultEnd(500), invoke(510, C1, 0), { ...mismatch, reason: "no leader" }])).toEqual(["unknown", null]);
   });
 
   it("an answer to what was asked before does not count", () => {
@@ -55,29 +67,16 @@ describe("progress after the last fault", () => {
     expect(judged([invoke(490, C1, 0), faultEnd(500), ok(505, C1, 0), invoke(510, C1, 1), ok(590, C1, 1)])).toEqual(["pass", 90]);
   });
 
-  it("one prompt error decides nothing if another client is served later, but a second error or a timeout does", () => {
-    const error = [faultEnd(500), invoke(510, C2, 0), info(515, C2, 0, "disconnected")];
-    const served = [invoke(520, C1, 1), ok(530, C1, 1)];
-    expect(judged([...error, ...served])[0]).toBe("unknown");
-    expect(judged([...error, ...served, invoke(540, C2, 2), info(545, C2, 2, "disconnected")])[0]).toBe("fail");
-    expect(judged([faultEnd(500), invoke(510, C2, 0), info(515, C2, 0), ...served])[0]).toBe("fail");
+  it("one failed attempt decides nothing, but attempts that fail throughout the deadline do", () => {
+    const refused = (time: number): Happening[] => [invoke(time, C2, time), info(time + 5, C2, time, "disconnected")];
+    const served = [faultEnd(500), invoke(505, C1, 1), ok(508, C1, 1)];
+    expect(judged([...served, ...refused(510)])[0]).toBe("unknown");
+    expect(judged([...served, ...[510, 540, 570, 600].flatMap(refused)])[0]).toBe("unknown");
+    expect(judged([...served, ...[510, 540, 570, 600, 630].flatMap(refused)])[0]).toBe("fail");
   });
 
-  it("a script that ends right after a refusal decides nothing, but one that is refused past the limit fails", () => {
-    const refused = (time: number, operation: number): Happening[] => [
-      invoke(time, C1, operation),
-      { kind: "fail", time: time + 5, node: C1, operation, reason: "busy" },
-    ];
-    const verdictOf = (events: readonly Happening[]): string => {
-      const progress = new Progress({ isScripted: true });
-      events.forEach((event, id) => progress.event(Object.assign(new TraceEvent(), { id }, event)));
-      return progress.verdict(100, 1000, clientOf).verdict;
-    };
-
-    expect(verdictOf([faultEnd(500), ...refused(510, 0)])).toBe("unknown");
-    expect(verdictOf([faultEnd(500), ...refused(510, 0), ...refused(520, 1)])).toBe("unknown");
-    expect(verdictOf([faultEnd(500), ...refused(510, 0), ...refused(620, 1)])).toBe("fail");
-    expect(verdictOf([faultEnd(500), invoke(510, C1, 0), info(520, C1, 0)])).toBe("fail");
+  it("a client that is idle between a failure and a success has not stalled", () => {
+    expect(judged([faultEnd(500), invoke(510, C1, 0), info(515, C1, 0), invoke(900, C1, 1), ok(906, C1, 1)])[0]).toBe("pass");
   });
 
   it("one client of two that gets nothing is enough to fail", () => {
@@ -119,40 +118,34 @@ describe("progress after the last fault", () => {
 
   const served = [invoke(10, C1, 0), ok(20, C1, 0)];
 
-  it("must last: one later wait fails only if it takes up most of the run and never ends", () => {
+  it("must last: a later wait fails too, if it is longer than the deadline and no fault follows", () => {
     expect(judged([...served, invoke(300, C1, 1), ok(400, C1, 1)])[0]).toBe("pass");
-    expect(judged([...served, invoke(300, C1, 1), ok(401, C1, 1)])[0]).toBe("pass");
-    expect(judged([...served, invoke(899, C1, 1)])[0]).toBe("pass");
+    expect(judged([...served, invoke(300, C1, 1), ok(401, C1, 1)])[0]).toBe("fail");
+    expect(judged([...served, invoke(900, C1, 1)])[0]).toBe("pass");
     expect(judged([...served, invoke(300, C1, 1)])[0]).toBe("fail");
     expect(judged([...served, invoke(300, C1, 1), faultEnd(500), invoke(510, C1, 2), ok(520, C1, 2)])[0]).toBe("pass");
   });
 
-  it("counts the idle time between failures only if there are ten in a row, also of one kind", () => {
+  it("one kind of operation can stall while its client completes others", () => {
     const write = (event: Happening): Happening => ({ ...event, name: "write" });
     const failing = (length: number): Happening[] =>
-      Array.from({ length }, (_, nth) => 100 + 50 * nth).flatMap((at) => [
+      Array.from({ length }, (_, nth) => 100 + 30 * nth).flatMap((at) => [
         ...[invoke(at, C1, at), info(at + 1, C1, at)].map(write),
         invoke(at + 2, C1, at + 1),
         ok(at + 3, C1, at + 1),
       ]);
-    expect([9, 10].map((length) => judged([...served.map(write), ...failing(length)])[0])).toEqual(["pass", "fail"]);
+    expect([4, 5].map((length) => judged([...served.map(write), ...failing(length)])[0])).toEqual(["pass", "fail"]);
   });
 
-  it("is unknown if a late starter has failed and still has time", () => {
+  it("a failure names the client and the wait, and points to its first operation", () => {
     const S = 1_000_000_000;
-    const progress = recoveryFrom([...served, invoke(6 * S, C2, 1), info(7 * S, C2, 1)]);
-    expect([8, 11].map((end) => progress.verdict(5 * S, end * S, clientOf).verdict)).toEqual(["unknown", "fail"]);
-  });
-
-  it("a failure names the client that fared worst and its last answer, and points to its first operation", () => {
-    const S = 1_000_000_000;
-    const events = [invoke(S, C1, 0), ok(2 * S, C1, 0), faultEnd(5 * S), invoke(5 * S, C2, 1), invoke(6 * S, C1, 2), info(7 * S, C1, 2), ok(9 * S, C2, 1)];
-    const { verdict, detail, failure } = recoveryFrom(events).verdict(2 * S, 20 * S, clientOf);
+    const events = [invoke(S, C1, 0), ok(2 * S, C1, 0), faultEnd(5 * S), invoke(6 * S, C1, 1), info(9 * S, C1, 1)];
+    const { verdict, detail, failure } = verdictWithoutCopy(events, 20 * S, 2 * S);
     expect([verdict, detail]).toEqual([
       "fail",
-      "c1 stalled: it completed no new operation between the end of the last fault (5s) and the end of the run (20s); the limit is 2s. Its previous one completed at 2s. 1 other client also missed the limit.",
+      "c1 stalled: it completed no new operation between the end of the last fault (5s) and the end of the run (20s); the limit is 2s",
     ]);
-    expect(failure).toMatchObject({ event: 4, time: 6 * S });
+    expect(failure).toMatchObject({ event: 3, time: 6 * S });
   });
 });
 
@@ -214,7 +207,7 @@ describe("a run", () => {
 
   it("of a cluster that keeps no majority does not go on, whatever else is well", () => {
     expect(progressOf(raft("{ at: 2s, crash: majority }", "progress: { within: 2s }"))).toMatchObject({ name: "progress", verdict: "fail" });
-    expect(progressOf(raft("{ at: 2s, crash: majority }", "progress: { within: 2s }"))?.detail).toMatch(/^c[12] stalled: it completed no new operation between the start of the last fault \(2s\) and the end of the run \(6s\); the limit is 2s\. Its previous one completed at 1\.\d+s\. 1 other client also missed the limit\.$/);
+    expect(progressOf(raft("{ at: 2s, crash: majority }", "progress: { within: 2s }"))?.detail).toMatch(/^c[12] stalled: it completed no new operation between the start of the last fault \(2s\) and the end of the run \(6s\); the limit is 2s\.$/);
     expect(progressOf(raft("{ at: 500ms, crash: majority }", "progress: false"))).toMatchObject({ verdict: "pass", detail: expect.stringMatching(/^Violated, as expected: c[12]/) });
   });
 
@@ -224,26 +217,23 @@ describe("a run", () => {
 });
 
 describe("progress after a recovery", () => {
-  /** One client, which attempts one operation every 200, with 100 allowed. "." is a success and "x" a timeout. */
+  /** One client, which attempts one operation every 30, with 100 allowed. "." is a success and "x" a timeout. */
   function verdictOf(outcomes: string) {
-    const progress = new Progress({ isRead: (f) => f === "read" });
-    [...outcomes].forEach((outcome, operation) => {
+    const events = [...outcomes].flatMap((outcome, operation): Happening[] => {
       const name = outcome === "r" ? "read" : "buy";
       const kind = outcome === "." ? "ok" : outcome === "x" ? "info" : "fail";
-      const time = 200 * operation;
-      progress.event(Object.assign(new TraceEvent(), invoke(time, C1, operation), { name }));
-      const end = { kind, name, node: C1, operation, reason: "sold out", time: time + (kind === "info" ? 190 : 10) };
-      progress.event(Object.assign(new TraceEvent(), end));
+      const time = 30 * operation;
+      const end = { kind, name, node: C1, operation, reason: "sold out", time: time + (kind === "ok" ? 1 : 29) } as const;
+      return [{ ...invoke(time, C1, operation), name }, end];
     });
-    return progress.verdict(100, 200 * outcomes.length, clientOf);
+    return verdictWithoutCopy(events, 30 * outcomes.length);
   }
 
   it.each([
     ["one timeout", "....x....", "pass"],
     ["two timeouts at the end", "........xx", "pass"],
-    ["three timeouts, if every third attempt has one", "..x..x..xxx..x..x.", "pass"],
-    ["four timeouts after thirty successes", `${".".repeat(30)}xxxx`, "fail"],
-    ["ten timeouts that end", "..x.xxxxxxxxxx..", "fail"],
+    ["three timeouts, which are shorter than the deadline", "..x..x..xxx..x..x.", "pass"],
+    ["four timeouts, which are longer", "..x.xxxx..", "fail"],
     ["one refusal among timeouts", "..bxxxxxxxxxx", "fail"],
     ["refused reads and updates", "..brbrbrbrbrbr", "fail"],
   ])("%s", (_, outcomes, verdict) => {

@@ -11,6 +11,7 @@ import { effectOf, type CountedGap, isLesser, neverChecked } from "../../campaig
 import type { LedgerEntry } from "../../campaign/tally/ledger.ts";
 import { verdictOfRuns } from "../../campaign/tally/tally.ts";
 import { checkLabel, whyText, gapReasons, type GapReason } from "../../explain/remarks/checks.ts";
+import { MIN_ATTEMPTS } from "../../observe/checks/rules/answers.ts";
 import { stateHint } from "../../scenario/outcome/invariant-gaps.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import { countOf } from "../../text/units.ts";
@@ -47,7 +48,7 @@ export interface RecordedHunt {
   readonly isFaultFree?: boolean | undefined;
 }
 
-/** Some generated runs complete no operation, or exhaust the checker's budget. This share of them is tolerated. */
+/** Some generated runs give a check nothing to examine, or exhaust its budget. This share of them is tolerated. */
 const MAX_UNKNOWN_SHARE = 0.05;
 
 /** Whether the hunt chooses the checks, in place of a scenario's `expect`. */
@@ -121,6 +122,13 @@ function missingEvidence({ protocol, isFaultFree }: RecordedHunt, report: HuntRe
       ? ""
       : " If it waits before it serves, the runs may be too short: set a longer `duration`.";
     entries.push(unknown("responses", runs, reason, `Run it without faults to see why.${tooShort}`));
+  }
+
+  const unserved = report.neverCompleted?.find(([, attempts]) => attempts >= MIN_ATTEMPTS);
+  if (unserved !== undefined && !hasNoResponse) {
+    const [f, attempts] = unserved;
+    const reason = `no \`${f}\` completed, in ${countOf(attempts, "attempt")}, ${NO_PROOF} the protocol works`;
+    entries.push(unknown("responses", runs, reason, "Run it without faults to see why, or try more runs."));
   }
 
   if (unfinished !== undefined) {

@@ -14,9 +14,11 @@ import type { Driving } from "../../run/drive.ts";
 import type { RunOptions } from "../../run/options.ts";
 import type { RunOutcome } from "../../run/run.ts";
 import type { RunResult } from "../../result/result.ts";
+import type { Registry } from "../../scenario/load.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Files, TraceOutput } from "../host.ts";
 import { runOnce } from "../run/run.ts";
+import { continuedText } from "./continued.ts";
 
 export interface ReplayRun {
   readonly scenario: Scenario;
@@ -41,16 +43,18 @@ export async function writeSmallest<
   Shrunk extends { readonly text: string },
   Written extends { isReproduced: boolean },
 >(
-  { source }: Scenario,
-  { minimal }: Failure,
+  { source, deployment }: Scenario,
+  failure: Failure,
+  registry: Registry,
   shrink: (onSmaller: (text: string) => void) => Promise<Shrunk>,
   write: (shrunk: Shrunk | { readonly text: string }) => Promise<Written>,
 ): Promise<Written> {
   // A schedule is shrunk by the search that found it.
-  if (minimal !== undefined) return write(minimal);
+  if (failure.minimal !== undefined) return write(failure.minimal);
   const versions = [source];
   const shrunk = await shrink((text) => void versions.push(text));
-  const texts = [shrunk.text, ...(shrunk.text === source ? [] : fallbacks(versions))];
+  const continued = deployment === undefined ? continuedText(shrunk.text, failure, registry) : undefined;
+  const texts = [...(continued === undefined ? [] : [continued]), shrunk.text, ...(shrunk.text === source ? [] : fallbacks(versions))];
   return firstReproduced(
     texts,
     (text) => write({ ...shrunk, text }),

@@ -88,6 +88,8 @@ export interface HuntReport extends PooledEvidence, PooledGaps {
   readonly savedBootRuns?: number | undefined;
   /** Of all runs together. */
   readonly operations?: Operations | undefined;
+  /** The kinds of operation that no generated run completed, with their attempts. */
+  readonly neverCompleted?: readonly (readonly [f: string, attempts: number])[] | undefined;
   readonly outages?: GradedOutages | undefined;
   /** Of runs with a mutant: in how many of them its mistake acted, and how often. */
   readonly acted?: Acted | undefined;
@@ -119,6 +121,7 @@ export class Tally {
   readonly #discoveries: Discovery[] = [];
   readonly #violated = new Map<string, number>();
   #operations: Operations | undefined;
+  readonly #operationsByKind = new Map<string, Operations>();
   #outages: GradedOutages | undefined;
   #acted: Acted | undefined;
   /** Undefined until a fault takes effect. */
@@ -160,6 +163,8 @@ export class Tally {
     for (const what of outcome.covered) this.#covered.set(what, (this.#covered.get(what) ?? 0) + 1);
     for (const name of attemptsIn(outcome)) this.#searches.set(name, (this.#searches.get(name) ?? 0) + 1);
     if (outcome.operations !== undefined) this.#operations = sumOf(this.#operations, outcome.operations);
+    for (const [f, operations] of Object.entries(outcome.operationsByKind ?? {}))
+      this.#operationsByKind.set(f, sumOf(this.#operationsByKind.get(f), operations));
     if (outcome.outages !== undefined) this.#outages = sumOutages(this.#outages, outcome.outages);
     if (outcome.acted !== undefined) this.#acted = { runs: (this.#acted?.runs ?? 0) + (outcome.acted > 0 ? 1 : 0), times: (this.#acted?.times ?? 0) + outcome.acted };
     this.#assertions.add(outcome.assertions);
@@ -169,6 +174,8 @@ export class Tally {
 
   report(): HuntReport {
     const { remarks } = this.#tally;
+    const neverCompleted = [...this.#operationsByKind].filter(([, { answered }]) => answered === 0)
+      .map(([f, { invoked }]) => [f, invoked] as const);
     return {
       runs: this.#tally.runs,
       events: this.#events,
@@ -192,6 +199,7 @@ export class Tally {
       ...(this.#savedBootRuns > 0 && { savedBootRuns: this.#savedBootRuns }),
       ...(this.#unstarted > 0 && { unstarted: this.#unstarted }),
       ...(this.#operations !== undefined && { operations: this.#operations }),
+      ...(neverCompleted.length > 0 && { neverCompleted }),
       ...(this.#outages !== undefined && { outages: this.#outages }),
       ...(this.#acted !== undefined && { acted: this.#acted }),
     };

@@ -20,8 +20,9 @@ import { outsiders } from "../../world/endpoints.ts";
 import { invocationsOf } from "./rules/counterexample.ts";
 import { checkHistory, countLostWrites } from "./rules/history-checks.ts";
 import { LevelVerdicts } from "./rules/implied.ts";
-import { isAsyncNode } from "../../runtime/async-node.ts";
-import { commandOf } from "../../runtime/process.ts";
+import type { Healed } from "../cluster/liveness/healing.ts";
+import type { Unrecovered } from "./recovery.ts";
+import { canCopy, inSlices } from "./rules/continuation.ts";
 import { LateDelivery, mayStillDeliver } from "./rules/late-delivery.ts";
 import { LateFinalReads } from "./rules/late-final-reads.ts";
 import { expectationsOf } from "../../run/lean.ts";
@@ -60,6 +61,7 @@ class HistoryObserver implements Observer {
   /** Continues the run until `delivered` has a verdict. `needsLateDelivery` is false once that has been decided. */
   #lateDelivery: LateDelivery | undefined;
   #needsLateDelivery: boolean;
+  readonly #checksDelivery: boolean;
   /** Notes what the nodes held when a fault wiped a disk. */
   readonly #wipeWatch: WipeWatch | undefined;
   /** Cached while the run is checked. */
@@ -79,7 +81,8 @@ class HistoryObserver implements Observer {
 
     this.#run = run;
     this.#expectsLostWrites = expectedMetrics.includes("writes.lost");
-    this.#needsLateDelivery = levels.includes(DELIVERED) && config.workload.final !== undefined;
+    this.#checksDelivery = levels.includes(DELIVERED) && config.workload.final !== undefined;
+    this.#needsLateDelivery = this.#checksDelivery;
     this.#finalReads = new LateFinalReads(run, () => this.log?.operations() ?? []);
     this.levels = new LevelVerdicts(levels, (level) => this.#verdictOn(level));
 
@@ -114,15 +117,36 @@ class HistoryObserver implements Observer {
 
   /** Undefined if the run cannot be continued, or its own history decides. */
   #startLateDelivery(): LateDelivery | undefined {
-    const { scenario, options, world, ending } = this.#run;
-    const canCopy = !isAsyncNode(scenario.protocol) && commandOf(scenario.protocol) === undefined;
-    if (!canCopy || options.host !== undefined || ending.isCutShort) return undefined;
+    const { scenario, world } = this.#run;
+    if (!canCopy(this.#run)) return undefined;
 
     const check = (operations: readonly Operation[]): Verdict => this.#check(DELIVERED, operations);
     const inRun = check(this.log!.operations());
     // A message that was polled may since have been lost from the log, which only a final read shows.
     const lacksFinalReads = scenario.world.workload.final!.isAfterRun === true;
     return lacksFinalReads || mayStillDeliver(inRun) ? new LateDelivery(world, this.log!, check, inRun) : undefined;
+  }
+
+  /** Undefined unless the run checks `delivered`, and that may be violated. */
+  unrecovered(): Unrecovered | undefined {
+    if (!this.#checksDelivery) return undefined;
+    const inRun = this.#check(DELIVERED, this.log!.operations());
+    const { verdict } = this.#lateDelivery?.verdict(inRun) ?? inRun;
+    return verdict === "pass" ? undefined : { withinNs: 0, continueIn: (healed) => this.#deliverIn(healed, inRun) };
+  }
+
+  *#deliverIn({ world, patienceNs }: Healed, inRun: Verdict): ReturnType<Unrecovered["continueIn"]> {
+    const check = (operations: readonly Operation[]): Verdict => this.#check(DELIVERED, operations);
+    const late = new LateDelivery(world, this.log!, check, inRun, patienceNs);
+    yield* inSlices((maxSteps) => late.advance(maxSteps));
+
+    const verdict = late.verdict(inRun);
+    if (verdict.verdict !== "fail") return verdict.verdict === "pass" ? undefined : "undecided";
+    if (late.isUnfinished) return "undecided";
+
+    // The healed copy has events that the trace lacks.
+    const event = Math.min(verdict.failure!.event, this.#run.world.events - 1);
+    return { verdict: { ...verdict, failure: { ...verdict.failure!, event } }, overtimeNs: patienceNs };
   }
 
   baseline(repeat: Repeat): void {

@@ -9,13 +9,12 @@ import type { FindDifference } from "../../check/difference.ts";
 import type { Verdict } from "../../check/verdict.ts";
 import { formatInstant, formatTime } from "../../explain/index.ts";
 import type { Run } from "../../run/run.ts";
-import type { Applicability, LivenessVerdict } from "../../scenario/outcome/expectations.ts";
+import type { LivenessVerdict } from "../../scenario/outcome/expectations.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
-import type { World } from "../../world/world.ts";
 import type { ConvergenceCheck } from "../checks/rules/convergence.ts";
 import type { LastWrite } from "../checks/rules/last-write.ts";
 import { undeclaredNewcomers } from "../cluster/liveness/members.ts";
-import { applicabilityAtEnd, observeLiveness } from "../cluster/liveness/observer.ts";
+import { observeLiveness } from "../cluster/liveness/observer.ts";
 import type { Period, Periods } from "../cluster/liveness/periods.ts";
 import { lingersUntilNs } from "../cluster/liveness/lingering.ts";
 
@@ -57,13 +56,6 @@ export class ConvergenceGuarantee implements TraceSink {
     const atEnd = appliesAtEnd ? this.#missedDeadline(period, "the end", findDifference) : undefined;
     const verdict = atEnd ?? this.#earlierViolation;
     return verdict && { verdict, applicability: { type: "applies" } };
-  }
-
-  /** At the end of the run. A backlog may have drained by the end of its `continuation`. */
-  applicabilityAfter(continuation?: World): Applicability {
-    const applicability = applicabilityAtEnd(this.#run, "converged");
-    if (applicability.type !== "overloaded" || continuation === undefined) return applicability;
-    return this.#periods!.applicabilityIn(continuation);
   }
 
   /** The nodes that the guarantee covers, if that is not every node that is up. */

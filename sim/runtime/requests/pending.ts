@@ -23,6 +23,8 @@ export interface PendingOperation {
   readonly bound?: number;
   /** Whether a script chose `node`. */
   readonly isDirected?: boolean;
+  /** It is no part of the workload's loop, and follows redirects even if the client does not retry. */
+  readonly isInsistent?: boolean;
   /** The requests in flight since the last backoff, including hedges and redirected ones. */
   underWay: readonly { readonly attempt: number; readonly node: number }[];
   /** If nodes are tried in order, those that have been tried. */

@@ -198,7 +198,8 @@ export class Requester {
     pending.hops += 1;
 
     const from = this.#topology.identityOf(envelope.from);
-    const mayFollow = suggested >= 0 && suggested !== from && this.#config.retry.enabled;
+    const followsRedirects = this.#config.retry.enabled || pending.isInsistent === true;
+    const mayFollow = suggested >= 0 && suggested !== from && followsRedirects;
     const isLooping = pending.hops > this.#topology.nodeCount;
     if (mayFollow && !isLooping) {
       pending.underWay = stillInFlight;

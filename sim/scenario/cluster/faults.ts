@@ -2,7 +2,7 @@
 import { isMap } from "yaml";
 import type { FaultConfig } from "../../world/config.ts";
 import { takesTime } from "../../world/node/cpu.ts";
-import { EVERYTHING } from "../../world/faults/heal.ts";
+import { EVERYTHING, SECTIONS } from "../../world/faults/heal.ts";
 import { faults as kinds } from "../../world/faults/index.ts";
 import type { FaultItem } from "../reading/collections.ts";
 import type { FaultTimes, ScenarioFile } from "../file.ts";
@@ -33,7 +33,7 @@ function checkSyncing(path: string, reader: Reader): void {
 function checkHealed({ params: { value } }: FaultItem, path: string, { faults = [] }: ScenarioFile, reader: Reader): void {
   const others = faults.filter((item) => item !== undefined && item.kind !== "heal");
   const known = [EVERYTHING, ...others.flatMap((item) => [...(typeof item?.common["name"] === "string" ? [item.common["name"]] : []), ...(item?.kind === "random" ? Object.keys(kinds) : [item?.kind ?? ""])])];
-  if (typeof value !== "string" || known.includes(value)) return;
+  if (typeof value !== "string" || known.includes(value) || SECTIONS.includes(value)) return;
   const unknown = suggesting(`no fault has the name or kind ${quote(value)}`, closest(value, known));
   reader.report(reader.spotOf(`${path}.heal`), unknown, "`heal: all` ends every active fault; a name or a kind ends only the matching ones");
 }

@@ -8,7 +8,7 @@ import type { FieldsShape, FileShape } from "../reading/shape.ts";
 import { interfaceOf, loaderOf } from "../services/config.ts";
 import { TRANSACTION_MODELS, transactionsOf } from "../workload/transactions.ts";
 import { clientNetwork, clientZones } from "./network.ts";
-import { script } from "./script.ts";
+import { MOST_SCRIPTED, script } from "./script.ts";
 
 /** Beyond these a scenario is a slip of the finger, and would exhaust the machine before the run began. */
 const MOST_CLIENTS = 10_000;
@@ -122,6 +122,24 @@ const final: FieldsShape = {
   fields: { after: { type: "duration", summary: "The delay before the final reads. It must be long enough for the protocol to settle, for example longer than a job's lease." } },
 };
 
+const insist: FieldsShape = {
+  type: "fields",
+  summary: "One client repeats one operation beside the workload, and follows redirects even without `retry`. " +
+    "A failure of `progress` uses this to show a stall.",
+  required: ["at", "every", "times", "client", "operation"],
+  example: "{ at: 2s, every: 100ms, times: 20, client: c1, operation: read, key: k1 }",
+  fields: {
+    at: { type: "duration", summary: "When the first operation is invoked." },
+    every: { type: "duration", min: 1, summary: "The time between two of them." },
+    times: { type: "integer", min: 1, max: MOST_SCRIPTED, summary: "How many there are." },
+    client: { type: "text", summary: "The client that invokes them." },
+    operation: { type: "text", summary: "Their kind, such as read." },
+    key: { type: "text", summary: "Their key." },
+    value: { type: "anything", mayBeScalar: true, summary: "Their argument." },
+    to: { type: "text", summary: "The node that the client contacts first. Default: chosen by `target`." },
+  },
+};
+
 const from = {
   type: "duration",
   default: 0,
@@ -180,6 +198,7 @@ export function workload(protocol: AnyProtocol | undefined): FieldsShape {
       warmup,
       until: { type: "duration", summary: "When clients stop invoking operations. Default: `duration`, less the time that `final` and an expected `converged` need." },
       final,
+      insist,
       timeout: { type: "duration", min: 1, default: seconds(1), summary: "How long a client waits for an operation, including retries. After that, the outcome is recorded as unknown." },
       retry: { type: "either", scalar: { type: "boolean" }, map: retry, summary: "The retry policy, or false to disable retries." },
       hedge: hedge(served),

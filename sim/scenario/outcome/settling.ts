@@ -66,7 +66,8 @@ export function checkProgress(file: ScenarioFile, protocol: AnyProtocol, reader:
   const stays = (file.faults ?? []).filter((item) => item !== undefined && isOpen(item)).map((item) => (item?.common as FaultTimes).at?.[1]);
   const starts = stays.filter((start) => start !== undefined).map((start) => ({ at: start, what: "the start of a permanent fault" }));
   const last = latest([{ at: from, what: "the start of the workload" }, ...starts, ...faultEnds(file, reader)]);
-  if (last.at + within <= until) return;
+  const { at: insistsFrom = 0, every = 0, times = 0 } = file.workload?.insist ?? {};
+  if (last.at + within <= Math.max(until, insistsFrom + every * times)) return;
   const needed = `\`progress\` needs ${formatDuration(within)} of client activity after ${last.what} at ${formatDuration(last.at)}`;
   reader.report(at, `${needed}, but the workload ends at ${formatDuration(until)}`, enough(last.at + within, file, reader));
 }

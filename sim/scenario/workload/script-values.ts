@@ -28,7 +28,7 @@ export function stepValues(step: ScriptedFile, served: readonly string[], path: 
 
 const MAX_DEPTH = 32;
 
-function dataAt(spot: Spot, reader: Reader, depth = 0): unknown {
+export function dataAt(spot: Spot, reader: Reader, depth = 0): unknown {
   const { node } = spot;
   if (depth > MAX_DEPTH) return reader.report(spot, `a value may be nested at most ${MAX_DEPTH} levels deep`);
   const inner = (below: Spot): unknown => {

@@ -187,9 +187,10 @@ export class ServicesJudge implements Judge, TraceSink {
       (expectation, index) => [expectation, scenarioResults[index] as ExpectationResult] as const,
     );
 
-    // A pass becomes unknown if no operation of some kind completed. `true` is `hasDefaultExpectations`.
+    // A pass becomes unknown if no operation of some kind completed.
+    const context = { hasDefaultExpectations: true, isSavedUnderFaults: false };
     const nothingCompleted =
-      this.#finalReads && verdictOf(results) === "pass" && judgeAnswers(metrics, tallies, judged, true);
+      this.#finalReads && verdictOf(results) === "pass" && judgeAnswers(metrics, tallies, judged, context);
     const recovery = this.#overtime && judgeRecovery(this.facts, this.#overtime);
     const expectations = [
       ...results,

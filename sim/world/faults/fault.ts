@@ -4,7 +4,7 @@ import type { SelectorWorld } from "./select.ts";
 import type { World } from "../world.ts";
 import type { Struck } from "./struck.ts";
 
-export type FaultWorld = SelectorWorld & Pick<World, "noteLingering"> &
+export type FaultWorld = SelectorWorld & Pick<World, "healed" | "noteLingering"> &
   Pick<World, "cancel" | "pendingEvents" | "cause" | "clogs" | "config" | "countPresent" | "isClient" | "isUp" | "nameOf" | "network" | "node" | "nodeNamed" | "nodes" | "now" | "operator" | "post" | "protocol" | "scheduleAt" | "schedules" | "simulated" | "streams" | "supervisor" | "unclog" | "watch">;
 
 /** The parameters of a fault as the scenario gave them: the kind's own value, and the keys beside it. */

@@ -11,7 +11,13 @@ import type { Expectation } from "../../../scenario/scenario.ts";
 /** The kinds of metrics that can show that clients were not served. */
 const SERVICE_METRIC_KINDS: readonly unknown[] = ["operations", "availability", "outage"];
 /** A kind of operation counts as unserved only after this many attempts. Fewer could all fall into one failover. */
-const MIN_ATTEMPTS = 5;
+export const MIN_ATTEMPTS = 5;
+
+interface AnswersContext {
+  readonly hasDefaultExpectations: boolean;
+  /** A command wrote the scenario, and its operations met a fault. */
+  readonly isSavedUnderFaults: boolean;
+}
 
 /** An expectation with its result. */
 type Judged = readonly [expectation: Expectation, result: ExpectationResult];
@@ -26,7 +32,7 @@ export function judgeAnswers(
   values: MetricValues,
   tallies: ReadonlyMap<string, Tally>,
   judged: readonly Judged[],
-  hasDefaultExpectations: boolean,
+  { hasDefaultExpectations, isSavedUnderFaults }: AnswersContext,
 ): ExpectationResult | undefined {
   const count = (name: string): number => values[`operations.${name}`] ?? 0;
   // A failed compare-and-set (`mismatch`) and a refusal are responses too.
@@ -36,7 +42,7 @@ export function judgeAnswers(
   const isAboutClients = hasDefaultExpectations || judged.some(([{ type }]) => type !== "invariants");
   // So the fixed design passes a shrunk failure whose few operations all fall into its faults.
   const hasFewAttempts = count("invoked") > 0 && count("invoked") < MIN_ATTEMPTS;
-  if (!isAboutClients && hasFewAttempts) return undefined;
+  if (!isAboutClients && hasFewAttempts && isSavedUnderFaults) return undefined;
 
   const [unserved] = neverCompleted(tallies).filter(([, { invoked }]) => isAboutClients && invoked >= MIN_ATTEMPTS);
   // `weigh` passes only if something completed and no kind is missing (`gap`).

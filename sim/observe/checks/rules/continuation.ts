@@ -4,7 +4,11 @@
  */
 import { seconds } from "../../../kernel/time.ts";
 import { withoutMachine } from "../../../platform/guard.ts";
+import type { Run } from "../../../run/run.ts";
+import { isAsyncNode } from "../../../runtime/async-node.ts";
 import { isForbidden } from "../../../runtime/forbidden.ts";
+import { commandOf } from "../../../runtime/process.ts";
+import type { Override } from "../../../scenario/reading/overrides.ts";
 import { formatDuration } from "../../../scenario/values/quantities.ts";
 import type { Violation } from "../../../trace/event.ts";
 import type { World, WorldOptions } from "../../../world/world.ts";
@@ -17,6 +21,38 @@ const LEAST_STEPS = 200_000;
 const STEPS_PER_EVENT = 10;
 /** Before a check fails, the copy gets this many steps more. They cover ten minutes of a small cluster's heartbeats. */
 const STEPS_BEFORE_FAILURE = 1_000_000;
+
+/** The state of a program cannot be copied, and a run that was cut short has no end to continue from. */
+export function canCopy({ scenario: { protocol }, options, ending }: Run): boolean {
+  const isPlain = !isAsyncNode(protocol) && commandOf(protocol) === undefined;
+  return isPlain && options.host === undefined && !ending.isCutShort;
+}
+
+/** Work that calls handlers. At each `yield` it returns to the run's driver, and gets the steps of its next slice. */
+export type Sliced<Result> = Generator<void, Result, number>;
+
+/** `advance` returns true while there is more. */
+export function* inSlices(advance: (maxSteps: number) => boolean): Sliced<void> {
+  let hasMore = true;
+  while (hasMore) hasMore = advance(yield);
+}
+
+/** Drives such work from an observer's `followUp`. */
+export class FollowUp<Result> {
+  /** Undefined until the work is done. */
+  result: Result | undefined;
+  readonly #work: Sliced<Result>;
+
+  constructor(work: Sliced<Result>) {
+    this.#work = work;
+  }
+
+  advance(maxSteps: number): boolean {
+    const { done, value } = this.#work.next(maxSteps);
+    if (done === true) this.result ??= value;
+    return done !== true;
+  }
+}
 
 export class Continuation {
   readonly world: World;
@@ -48,6 +84,15 @@ export class Continuation {
   /** A handler called something that a run may not use, such as the wall clock. The run itself never reached it. */
   get isForbidden(): boolean {
     return this.#isForbidden;
+  }
+
+  get hasThrown(): boolean {
+    return this.#isForbidden || this.violations.length > 0;
+  }
+
+  /** Lets the workload go on as the scenario says. */
+  admitWorkload(): void {
+    this.world.supervisor.holdsBack = ({ type }) => type === "fault" || type === "lastLook";
   }
 
   /** Lets the final readers, whose endpoints follow those of the workload's clients, start and send their operations. */
@@ -86,12 +131,24 @@ export class Continuation {
 }
 
 /** The `--set` values that put this much of the continuation into the run itself, and so into its trace. */
-export function settingsToShow({ now, config }: World, overtimeNs: number): string[] {
+export function settingsToShow({ now, config }: World, overtimeNs: number): Override[] {
   const { clients, script, until } = config.workload;
   const durationNs = Math.ceil((now + overtimeNs) / seconds(1)) * seconds(1);
   const followsDuration = clients > 0 && script === undefined;
   return [
-    ...(followsDuration ? [`workload.until=${formatDuration(until)}`] : []),
-    `duration=${formatDuration(durationNs)}`,
+    ...(followsDuration ? [{ path: "workload.until", value: formatDuration(until) }] : []),
+    { path: "duration", value: formatDuration(durationNs) },
   ];
 }
+
+/** The faults that heal the cluster at the end of the run, as `--set` values. */
+export function settingsToHeal({ now, config }: World, heals: readonly string[]): Override[] {
+  return heals.map((heal, nth) => ({
+    path: `faults.${config.faults.length + nth}`,
+    value: JSON.stringify({ at: formatDuration(now), heal }),
+  }));
+}
+
+/** A result's `evidenceSettings`. */
+export const asFlags = (settings: readonly Override[]): string[] =>
+  settings.map(({ path, value }) => `${path}=${value}`);

@@ -44,8 +44,8 @@ export class LateDelivery {
   #untilNs: number | undefined;
   #verdict: Verdict;
 
-  /** `log` has the run's history, on which `check` gave `inRun`. */
-  constructor(original: World, log: HistoryLog, check: Check, inRun: Verdict) {
+  /** `log` has the run's history, on which `check` gave `inRun`. The second reads wait for `timerNs`. */
+  constructor(original: World, log: HistoryLog, check: Check, inRun: Verdict, timerNs = timeToLastTimerNs(original)) {
     this.#original = original;
     this.#log = log.copy();
     this.#check = check;
@@ -53,7 +53,7 @@ export class LateDelivery {
     this.#runOperations = original.operations;
     this.#continuation = new Continuation(original, { sinks: [this.#log], watches: false });
     this.#continuation.admitFinalReads();
-    this.#script = this.#waits();
+    this.#script = this.#waits(timerNs);
     this.#untilNs = this.#script.next().value ?? undefined;
   }
 
@@ -66,6 +66,10 @@ export class LateDelivery {
     this.#untilNs = this.#script.next().value ?? undefined;
     if (isOutOfSteps || isForbidden) this.#untilNs = undefined;
     return this.#untilNs !== undefined;
+  }
+
+  get isUnfinished(): boolean {
+    return this.#continuation.isOutOfSteps || this.#continuation.hasThrown;
   }
 
   /** `inRun` is the verdict on the run's own history. A failure that it shows is the one that the trace can explain. */
@@ -86,7 +90,7 @@ export class LateDelivery {
   }
 
   /** Yields the times, counted from the end of the run, to which the copy must advance. */
-  *#waits(): Generator<number, void> {
+  *#waits(timerNs: number | undefined): Generator<number, void> {
     const { now, config, protocol } = this.#original;
     const final = config.workload.final!;
     let waitedNs = 0;
@@ -96,7 +100,6 @@ export class LateDelivery {
       this.addedReads = { operations: this.#log.operations(), atNs: final.at };
     }
 
-    const timerNs = timeToLastTimerNs(this.#original);
     if (timerNs === undefined || !mayStillDeliver(this.#verdict)) return;
 
     const startNs = Math.max(waitedNs, timerNs + finalAfter(protocol, config.options));

@@ -1,12 +1,15 @@
 /** Sets up the checker of `progress` for a run's protocol and workload. */
 import { Progress } from "../../../check/progress.ts";
+import type { ProgressPeriod, Suspect } from "../../../check/progress-suspects.ts";
+import { formatInstant } from "../../../explain/index.ts";
 import { isReadOnly } from "../../../metrics/operations.ts";
 import type { Run } from "../../../run/run.ts";
 import { ownOperationsOf } from "../../../runtime/program.ts";
+import { lingersUntilNs } from "../../cluster/liveness/lingering.ts";
 import { observeMetrics } from "../../metrics.ts";
 
-/** Unless `servesEveryKey`, a key that stalls while others are served is only a warning. */
-export function progressChecker(run: Run, servesEveryKey: () => boolean): Progress {
+/** `withinNs`: the deadline, if this checker is to find the suspects of `progress`. */
+export function progressChecker(run: Run, withinNs: number | undefined): Progress {
   const { protocol, world: config } = run.scenario;
   return new Progress({
     refusals: protocol.refusals,
@@ -14,8 +17,15 @@ export function progressChecker(run: Run, servesEveryKey: () => boolean): Progre
     ownOperations: ownOperationsOf(protocol),
     // The first endpoint number that is neither a node nor a client of the workload.
     outside: config.nodes.length + config.workload.clients,
-    servesEveryKey,
+    withinNs,
     isRead: isReadOnly,
-    isScripted: config.workload.script !== undefined,
   });
+}
+
+export function suspectsOf(
+  { world }: Run,
+  checker: Progress,
+  period: Omit<ProgressPeriod, "withinNs" | "lingersUntilNs">,
+): Suspect[] {
+  return checker.suspects({ ...period, lingersUntilNs: lingersUntilNs(world, period.sinceNs) }, formatInstant);
 }

@@ -10,7 +10,9 @@
  * | n5 is down, paused, isolated or has left          | n1 to n4       | applies                               |
  * | two followers, which never talk, are disconnected | all            | applies                               |
  * | the leader's link to n5 loses half its messages   | one is outside | excused: n5 may keep calling elections |
- * | three nodes are down                              | the other two  | excused                               |
+ * | three nodes are down                              | the other two  | excused, as Raft declares             |
+ *
+ * Unless the protocol declares the excuse, it holds only if the cluster recovers in a healed copy (healing.ts).
  */
 import { listOf } from "../../../explain/index.ts";
 import type { LiveMembers } from "../../../protocol.ts";
@@ -65,16 +67,14 @@ export function clusterStateOf(world: World, query: StateQuery): ClusterState {
   function applicability(): Applicability {
     if (sufficiency.of(group) === false) {
       const because = `the protocol does not guarantee it ${missingText(world, members, group)}`;
-      return { type: "excused", kind: "tolerance", because };
+      return { type: "excused", kind: "tolerance", because, isDeclared: true };
     }
 
     // A flawed node still takes part, so it can do more harm than one that is down: it may stay the leader.
     const isEnough = sufficiency.of(soundNodes);
     if (defects.length > 0) {
       const areBrokenLinks = defects.every(({ isBlockedLink }) => isBlockedLink);
-      const mayIgnore =
-        (areBrokenLinks && toleratesBrokenLinks(world.protocol, sufficiency.setup)) ||
-        sufficiency.areIndependent(soundNodes);
+      const mayIgnore = areBrokenLinks && toleratesBrokenLinks(world.protocol, sufficiency.setup);
       const hasNothingToCompare = query.guarantee === "converged" && core.size < 2;
       if (isEnough !== true || !mayIgnore || hasNothingToCompare) {
         return { type: "excused", kind: "degraded", because: defects[0]!.flaw };
@@ -82,7 +82,7 @@ export function clusterStateOf(world: World, query: StateQuery): ClusterState {
     }
 
     const busy = soundNodes.find((node) => isOverloaded(world, node, query.limitNs));
-    if (busy !== undefined) return { type: "overloaded", because: `${world.nameOf(busy)} is overloaded` };
+    if (busy !== undefined) return { type: "excused", kind: "degraded", because: `${world.nameOf(busy)} is overloaded` };
     if (isEnough === true) return { type: "applies" };
 
     const without = missingText(world, members, soundNodes);

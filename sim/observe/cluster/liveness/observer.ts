@@ -4,6 +4,8 @@
  *
  *     events ──▶ periods.ts ──▶ cluster-state.ts ──▶ members.ts, soundness.ts, sufficiency.ts
  *                    └──▶ progress.ts, and `converged` in replicas/guarantee.ts
+ *
+ * After the run, copies of it decide what the history cannot: insisting.ts finds stalls, and healing.ts tests excuses.
  */
 import { faultChangeOf } from "../../../record/faults.ts";
 import { remark, type Remark } from "../../../explain/remarks/remark.ts";
@@ -16,7 +18,6 @@ import { guaranteedChecksIn } from "../../../scenario/contract/guarantees.ts";
 import type { Expectation } from "../../../scenario/scenario.ts";
 import type { TraceEvent, TraceSink } from "../../../trace/event.ts";
 import { looksAtEnd } from "../../checks/rules/calm.ts";
-import { progressChecker } from "../../checks/rules/progress-checker.ts";
 import { servedClients } from "./cluster-state.ts";
 import { undeclaredNewcomers } from "./members.ts";
 import { Periods } from "./periods.ts";
@@ -30,7 +31,7 @@ export function observeLiveness(run: Run): LivenessObserver | undefined {
   return run.options.host === undefined ? new LivenessObserver(run) : undefined;
 }
 
-/** Whether a guarantee applies at the end of the run. On real processes, any active fault excuses a violation. */
+/** Whether a guarantee applies at the end of the run. On real processes, no deadline binds while a fault is active. */
 export function applicabilityAtEnd(run: Run, guarantee: Guarantee): Applicability {
   const period = run.observer(observeLiveness)?.periodsOf(guarantee)?.current;
   if (period !== undefined) return period.applicability;
@@ -58,6 +59,7 @@ class LivenessObserver implements Observer, TraceSink {
   readonly takesAnnotations = false;
   readonly takesRoutine = false;
   readonly progress: ProgressInPeriods | undefined;
+  onSend: ((from: number, to: number, operation: number) => void) | undefined;
   readonly #run: Run;
   readonly #byGuarantee = new Map<Guarantee, Periods>();
   readonly #trackers: readonly Periods[];
@@ -79,8 +81,7 @@ class LivenessObserver implements Observer, TraceSink {
     const progressNs = deadlineIn(expectationsOf(scenario), "progress");
     const progressPeriods = progressNs === undefined ? undefined : track("progress", progressNs);
     if (progressPeriods !== undefined && deadlineIn(guarantees, "progress") !== undefined) {
-      const checkerWith = (servesEveryKey: () => boolean) => progressChecker(run, servesEveryKey);
-      this.progress = new ProgressInPeriods(run, progressPeriods, progressNs!, checkerWith);
+      this.progress = new ProgressInPeriods(run, progressPeriods, progressNs!);
     }
 
     const convergedNs = deadlineIn(guarantees, "converged");
@@ -106,6 +107,7 @@ class LivenessObserver implements Observer, TraceSink {
     post.onSend = (from, to, operation) => {
       for (const periods of this.#trackers) periods.onSend(from, to);
       this.progress?.onSend(from, to, operation);
+      this.onSend?.(from, to, operation);
     };
 
     for (const periods of this.#trackers) periods.review();
@@ -178,7 +180,7 @@ class LivenessObserver implements Observer, TraceSink {
   }
 }
 
-function deadlineIn(checks: readonly Expectation[], guarantee: Guarantee): number | undefined {
+export function deadlineIn(checks: readonly Expectation[], guarantee: Guarantee): number | undefined {
   const check = checks.find(({ type }) => type === guarantee);
   return check !== undefined && "within" in check ? check.within : undefined;
 }

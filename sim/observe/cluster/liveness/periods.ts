@@ -47,8 +47,9 @@ export class Periods {
   /** Called when a period ends, with the change that starts the next. `untilNs` is the end of the earlier one. */
   onNext: ((ended: Period, untilNs: number, change: Change) => void) | undefined;
   readonly #run: Run;
-  readonly #guarantee: LiveMembers["guarantee"];
-  readonly #limitNs: number;
+  readonly guarantee: LiveMembers["guarantee"];
+  /** The longest sound delay. */
+  readonly limitNs: number;
   #current: Period | undefined;
   /** Equal for equal states. */
   #signature = "";
@@ -65,8 +66,8 @@ export class Periods {
 
   constructor(run: Run, guarantee: LiveMembers["guarantee"], limitNs: number) {
     this.#run = run;
-    this.#guarantee = guarantee;
-    this.#limitNs = limitNs;
+    this.guarantee = guarantee;
+    this.limitNs = limitNs;
   }
 
   /** Undefined until the first `review`. */
@@ -105,7 +106,7 @@ export class Periods {
     if (from >= size || to >= size || from === to || this.#usedLinks.has(direction)) return;
 
     this.#usedLinks.add(direction);
-    if (this.#flawedLinks.has(direction) || linkFlaw(world, from, to, this.#limitNs) === undefined) return;
+    if (this.#flawedLinks.has(direction) || linkFlaw(world, from, to, this.limitNs) === undefined) return;
     this.#flawedLinks.set(direction, [from, to]);
 
     // A link to a node outside the core changes nothing.
@@ -116,7 +117,7 @@ export class Periods {
   /** A throttle becomes a flaw without an event, when its node's traffic first exceeds it. */
   #watchThrottles(endpoints: readonly number[]): void {
     const isNewlyFlawed = (node: number): boolean =>
-      this.#current?.core.has(node) === true && isThrottled(this.#run.world, node, this.#limitNs);
+      this.#current?.core.has(node) === true && isThrottled(this.#run.world, node, this.limitNs);
     if (endpoints.some(isNewlyFlawed)) this.#onFlaw();
   }
 
@@ -131,12 +132,12 @@ export class Periods {
     const { world } = this.#run;
     const period = this.#current;
     if (period === undefined || this.hasChanges) return this.review();
-    if (world.now - this.#sampledNs < this.#limitNs) return;
+    if (world.now - this.#sampledNs < this.limitNs) return;
     this.#sampledNs = world.now;
 
     const isSettled = period.applicability.type === "applies" && period.isComplete && !period.mayHideLoss;
-    const isDue = !isSettled && world.now - this.#readNs >= (this.#limitNs * world.nodes.length) / NODES_PER_SAMPLE;
-    if (isDue || (isSettled && world.nodes.some(({ index }) => isOverloaded(world, index, this.#limitNs)))) {
+    const isDue = !isSettled && world.now - this.#readNs >= (this.limitNs * world.nodes.length) / NODES_PER_SAMPLE;
+    if (isDue || (isSettled && world.nodes.some(({ index }) => isOverloaded(world, index, this.limitNs)))) {
       this.review();
     }
   }
@@ -145,7 +146,7 @@ export class Periods {
   review(): void {
     const { world } = this.#run;
     for (const [direction, [from, to]] of this.#flawedLinks) {
-      if (linkFlaw(world, from, to, this.#limitNs) === undefined) this.#flawedLinks.delete(direction);
+      if (linkFlaw(world, from, to, this.limitNs) === undefined) this.#flawedLinks.delete(direction);
     }
 
     const ended = this.#current;
@@ -164,34 +165,30 @@ export class Periods {
     if (ended !== undefined) this.onNext?.(ended, first.time, last);
   }
 
-  /** Whether the guarantee applies to a copy of the world that has run on without further faults. */
-  applicabilityIn(world: World): Applicability {
-    return this.#periodOf(world, world.now).applicability;
-  }
-
   get #now(): Change {
     const { events, now } = this.#run.world;
     return { id: events - 1, time: now, kind: "observed" };
   }
 
   #periodOf(world: World, sinceNs: number): Period {
-    const limitNs = this.#limitNs;
-    const guarantee = this.#guarantee;
+    const limitNs = this.limitNs;
+    const guarantee = this.guarantee;
     const flawedLinks = [...this.#flawedLinks.values()];
     const state = clusterStateOf(world, { guarantee, limitNs, flawedLinks, hadCommand: this.#hadCommand });
 
     const mayHideLoss = this.#hadCommand || this.#hadDamage;
-    const applicability = this.#withUnmeasured(state, mayHideLoss);
+    const clients = guarantee === "progress" ? servedClients(world, state, limitNs) : new Set<number>();
+    const applicability = this.#withUnmeasured(state, mayHideLoss, guarantee === "progress" && clients.size === 0);
     const offsets = [...state.core].map((node) => clockOffsetNs(world, node));
     const doClocksAgree = offsets.every((offsetNs) => Math.abs(offsetNs - offsets[0]!) <= limitNs);
     const isBinding = applicability.type === "applies" && !mayHideLoss && doClocksAgree;
-    const clients = guarantee === "progress" ? servedClients(world, state, limitNs) : new Set<number>();
     // After a leading spread, V8 would give every period a hidden class of its own.
     return { sinceNs, clients, mayHideLoss, isBinding, ...state, applicability };
   }
 
-  #withUnmeasured({ applicability, isComplete }: ClusterState, mayHideLoss: boolean): Applicability {
+  #withUnmeasured({ applicability, isComplete }: ClusterState, mayHideLoss: boolean, lacksClients: boolean): Applicability {
     if (applicability.type === "excused") return applicability;
+    if (lacksClients) return { type: "excused", kind: "degraded", because: "no client had sound links to the cluster" };
 
     const active = this.#run.faults.lasting.find((kind) => UNMEASURED.has(kind));
     if (active !== undefined) return { type: "excused", kind: "degraded", because: `a fault is active: ${active}` };
@@ -203,7 +200,7 @@ export class Periods {
   #signatureOf({ applicability, core, clients, isBinding }: Period): string {
     const { world } = this.#run;
     const nodes = [...core].map((node) => {
-      const offset = Math.round(clockOffsetNs(world, node) / this.#limitNs);
+      const offset = Math.round(clockOffsetNs(world, node) / this.limitNs);
       return `${node}:${world.simulated(node).incarnation}:${offset}`;
     });
     // The final readers start late, and `progress` does not cover them.

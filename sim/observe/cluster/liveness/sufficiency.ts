@@ -45,11 +45,6 @@ export class Sufficiency {
     return (membershipChanges(protocol).includes("leave") && haveOthersLeft) || "undeclared";
   }
 
-  /** Whether each of these nodes is enough by itself, so that a faulty neighbour cannot hold it up. */
-  areIndependent(nodes: readonly number[]): boolean {
-    return this.#membership.members.length > 1 && nodes.every((node) => this.of([node]) === true);
-  }
-
   /** Takes the members away in this order, and passes over each that the others cannot do without. */
   spareAmong(order: readonly string[]): string[] {
     const spare: string[] = [];

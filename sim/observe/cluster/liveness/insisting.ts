@@ -1,0 +1,131 @@
+/**
+ * Decides whether a suspect (check/progress-suspects.ts) is a stall. In a copy of the run, its client sends the
+ * operation again and again, and follows redirects. It is a stall if none of those completes by the deadline.
+ *
+ * A copy from the end of the run is cheap, and shows a stall that lasts. An earlier moment takes a second run up to it.
+ */
+import {
+  attemptsToRepeat,
+  isLate,
+  isOfClients,
+  verdictOfHistory,
+  type Suspect,
+} from "../../../check/progress-suspects.ts";
+import type { Attempt } from "../../../check/progress-waits.ts";
+import type { AnyProtocol } from "../../../protocol.ts";
+import { Run } from "../../../run/run.ts";
+import { ownOperationsOf } from "../../../runtime/program.ts";
+import type { TraceEvent } from "../../../trace/event.ts";
+import type { Insistence } from "../../../world/config.ts";
+import type { World } from "../../../world/world.ts";
+import { canCopy, Continuation, inSlices, type Sliced } from "../../checks/rules/continuation.ts";
+
+/** How many operations the client sends within one deadline. On sound links, loss cannot hit them all. */
+export const ATTEMPTS = 20;
+
+/** A copy is "undecided" if it ran out of steps, or a handler threw. */
+export type Recovery = "recovered" | "stalled" | "undecided";
+
+export interface StallSearch {
+  /** `insistence` is absent if the history had to decide. */
+  stall?: { readonly suspect: Suspect; readonly insistence?: Insistence };
+  undecided?: Suspect;
+  /** The clients that got a response in a copy. */
+  readonly served: Set<number>;
+}
+
+export function searchHistory(suspects: readonly Suspect[]): StallSearch {
+  const having = (verdict: string) => suspects.find((suspect) => verdictOfHistory(suspect) === verdict);
+  const suspect = having("fail");
+  const undecided = having("unknown");
+  return { ...(suspect && { stall: { suspect } }), ...(undecided && { undecided }), served: new Set() };
+}
+
+/** Only its program can start an operation such as a consumer's poll, and a client that is down starts none. */
+export const canRepeat = (world: World, { f, client }: Attempt): boolean =>
+  ownOperationsOf(world.protocol)?.includes(f) !== true && world.isUp(client);
+
+export function* searchCopies(run: Run, suspects: readonly Suspect[]): Sliced<StallSearch> {
+  if (suspects.length === 0 || !canCopy(run)) return searchHistory(suspects);
+
+  const served = new Set<number>();
+  const undecided = new Set<Suspect>();
+  /** Many subjects wait for the same operation. */
+  const tried = new Set<string>();
+  function* stallOf(world: World, suspect: Suspect, attempt: Attempt): Sliced<StallSearch["stall"]> {
+    const { fromNs, period } = suspect;
+    const pace = { at: Math.max(world.now, fromNs), every: Math.ceil(period.withinNs / ATTEMPTS), times: ATTEMPTS };
+    const insistence = { ...pace, ...operationToRepeat(world, suspect, attempt) };
+    const trial = `${attempt.event} ${insistence.at}`;
+    if (tried.has(trial)) return undefined;
+    tried.add(trial);
+
+    const recovery = canRepeat(world, attempt) ? yield* insist(world, suspect, insistence) : "undecided";
+    if (recovery === "recovered") served.add(attempt.client);
+    if (recovery === "undecided") undecided.add(suspect);
+    return recovery === "stalled" ? { suspect, insistence } : undefined;
+  }
+
+  for (const suspect of suspects.filter(({ isOpen }) => isOpen)) {
+    const stall = yield* stallOf(run.world, suspect, suspect.attempts[0]!);
+    if (stall !== undefined) return { stall, served };
+  }
+
+  const moments = suspects
+    .filter(isLate)
+    .flatMap((suspect) => attemptsToRepeat(suspect).map((attempt) => ({ suspect, attempt })))
+    .sort((a, b) => a.attempt.startNs - b.attempt.startNs);
+  let again: Run | undefined;
+  for (const { suspect, attempt } of moments) {
+    const rerun = (again ??= bareRun(run));
+    yield* inSlices((maxSteps) => rerun.advance(maxSteps, attempt.startNs) && rerun.world.nextEventAt <= attempt.startNs);
+    const stall = yield* stallOf(rerun.world, suspect, attempt);
+    if (stall !== undefined) return { stall, served };
+  }
+  return { ...searchHistory([...undecided]), served };
+}
+
+/** The same run from its start, without observers or invariants. */
+function bareRun({ scenario, options: { purpose, strict } }: Run): Run {
+  const observe = () => ({ worldOptions: { watches: false, invariants: false } });
+  return new Run(scenario, [{ observe, purposes: [purpose] }], { purpose, strict: strict ?? true });
+}
+
+/** The client stays with the attempt's node, unless a redirect or one of its own retries takes it elsewhere. */
+export function operationToRepeat({ nodes }: World, { period }: Suspect, { client, f, key, value, node }: Attempt) {
+  return { client: client - nodes.length, f, key, value, to: period.servesEveryKey ? node : undefined };
+}
+
+/** Runs a copy of `start`, with its workload and its active faults, until one of the repeated operations completes. */
+export function* insist(start: World, suspect: Suspect, insistence: Insistence): Sliced<Recovery> {
+  const { at, every, times } = insistence;
+  const client = start.clients[insistence.client]!.index;
+  const repeated = new Set<number>();
+  let hasResponse = false;
+  const responses = {
+    takesRoutine: false,
+    event(event: TraceEvent): void {
+      const { kind, node, time, operation } = event;
+      if (kind === "invoke" && node === client && time >= at && (time - at) % every === 0) repeated.add(operation);
+      else if (repeated.has(operation)) hasResponse ||= isResponse(event, suspect, start.protocol);
+    },
+  };
+
+  const continuation = new Continuation(start, { sinks: [responses], watches: false });
+  continuation.admitWorkload();
+  continuation.addStepsBeforeFailure();
+  continuation.world.planInsistence(insistence);
+  const overtimeNs = at + every * times - start.now;
+  yield* inSlices((maxSteps) => continuation.advance(maxSteps, overtimeNs, () => hasResponse));
+
+  if (hasResponse) return "recovered";
+  return continuation.isOutOfSteps || continuation.hasThrown ? "undecided" : "stalled";
+}
+
+function isResponse({ kind, reason }: TraceEvent, suspect: Suspect, { refusals = {} }: AnyProtocol): boolean {
+  if (kind !== "fail") return kind === "ok";
+  // An error may be the right reply to this one operation, if others of its kind have worked.
+  if (!isOfClients(suspect) || (suspect.hasKindWorked && !suspect.wasTriedWhenDue)) return true;
+  if (reason === "mismatch") return true;
+  return Object.hasOwn(refusals, reason) && !suspect.attempts.some(({ metOutage }) => metOutage);
+}
