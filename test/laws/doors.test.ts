@@ -64,7 +64,7 @@ const replying = `onRequest: {
   }`;
 
 test.each([
-  ["declares no check", replying, "pass", /wrong replies pass too/],
+  ["declares no check", replying, "unknown", /wrong replies would pass too/],
   ["breaks its guarantee", `${replying}, model: "register", promises: { linearizable: true }`, "fail", /^$/],
   ["never responds", "onRequest: { read() {}, write() {} }", "unknown", /No operation got a response/],
   ["never does its work", 'onRequest: {}, unfinished: () => "it is idle"', "unknown", /left its work unfinished/],

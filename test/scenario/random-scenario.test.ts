@@ -157,7 +157,9 @@ it("recovery.time is the time from the last end or lasting beginning of a fault 
     }
     expect(answered.size).toBe(3);
     expect([seed, result.metrics["recovery.timeNs"]]).toEqual([seed, Math.max(...answered.values()) - since]);
-    expect(result.expectations.map(({ verdict }) => verdict)).toEqual(["pass", "pass", "pass", "pass"]);
+    const verdicts = Object.fromEntries(result.expectations.map(({ name, verdict }) => [name, verdict]));
+    expect(verdicts).toMatchObject({ invariants: "pass", progress: "pass", linearizable: "pass" });
+    expect(result.verdict).toBe("pass");
   }
 });
 
