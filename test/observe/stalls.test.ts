@@ -164,7 +164,7 @@ test.each([
 test("a property saves the healing and the retries in its failure's file", async () => {
   const out = folderWith({});
   const protocol = deadFrom(0.5);
-  const options = { out, network: { latency: "400ms" }, runs: 5 };
+  const options = { out, fixed: { network: { latency: "700ms" } }, runs: 5, search: "basic" };
   const message = await assertProperty(protocol, options as never).then(String, (error) => error.message);
   const [path] = /\S+\.failure\.yaml/.exec(message)!;
 

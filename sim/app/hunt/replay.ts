@@ -54,7 +54,11 @@ export async function writeSmallest<
   const versions = [source];
   const shrunk = await shrink((text) => void versions.push(text));
   const continued = deployment === undefined ? continuedText(shrunk.text, failure, registry) : undefined;
-  const texts = [...(continued === undefined ? [] : [continued]), shrunk.text, ...(shrunk.text === source ? [] : fallbacks(versions))];
+  const texts = [
+    ...(continued === undefined ? [] : [continued]),
+    shrunk.text,
+    ...(shrunk.text === source ? [] : fallbacks(versions)),
+  ];
   return firstReproduced(
     texts,
     (text) => write({ ...shrunk, text }),

@@ -92,7 +92,9 @@ class RecoveryObserver implements Observer {
       const inPeriods = guarantee === "progress" ? run.observer(observeLiveness)!.progress : undefined;
       if (!needsRecovery((inPeriods?.period ?? periods.current!).applicability)) continue;
 
-      const check = run.observer<{ unrecovered(): Unrecovered | undefined } & Observer>(checks[guarantee]).unrecovered();
+      const check = run
+        .observer<{ unrecovered(): Unrecovered | undefined } & Observer>(checks[guarantee])
+        .unrecovered();
       const healed = check && healedCopy(run, periods, check.withinNs);
       const found = healed && (yield* check.continueIn(healed));
       if (found !== undefined) this.#outcomes.set(guarantee, { healed: healed!, found });

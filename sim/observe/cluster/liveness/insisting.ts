@@ -78,7 +78,9 @@ export function* searchCopies(run: Run, suspects: readonly Suspect[]): Sliced<St
   let again: Run | undefined;
   for (const { suspect, attempt } of moments) {
     const rerun = (again ??= bareRun(run));
-    yield* inSlices((maxSteps) => rerun.advance(maxSteps, attempt.startNs) && rerun.world.nextEventAt <= attempt.startNs);
+    yield* inSlices(
+      (maxSteps) => rerun.advance(maxSteps, attempt.startNs) && rerun.world.nextEventAt <= attempt.startNs,
+    );
     const stall = yield* stallOf(rerun.world, suspect, attempt);
     if (stall !== undefined) return { stall, served };
   }

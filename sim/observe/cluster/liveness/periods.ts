@@ -186,7 +186,11 @@ export class Periods {
     return { sinceNs, clients, mayHideLoss, isBinding, ...state, applicability };
   }
 
-  #withUnmeasured({ applicability, isComplete }: ClusterState, mayHideLoss: boolean, lacksClients: boolean): Applicability {
+  #withUnmeasured(
+    { applicability, isComplete }: ClusterState,
+    mayHideLoss: boolean,
+    lacksClients: boolean,
+  ): Applicability {
     if (applicability.type === "excused") return applicability;
     if (lacksClients) return { type: "excused", kind: "degraded", because: "no client had sound links to the cluster" };
 

@@ -120,7 +120,8 @@ export class ProgressJudge {
     const applicability = this.#applicability;
     const applies = this.#inPeriods === undefined || applicability.type === "applies";
     const suspects = this.#lastSuspects();
-    const last = applies || needsRecovery(applicability) ? yield* searchCopies(this.#run, suspects) : searchHistory(suspects);
+    const last =
+      applies || needsRecovery(applicability) ? yield* searchCopies(this.#run, suspects) : searchHistory(suspects);
     if (applies && last.stall !== undefined) return last;
 
     const earlier = yield* searchCopies(this.#run, this.#inPeriods?.earlierSuspects ?? []);
