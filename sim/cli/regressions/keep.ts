@@ -81,11 +81,12 @@ export async function keep(args: Args, terminal: Terminal): Promise<number> {
   const removeFolder = prepareFolder(folder, "masked");
   const copies: Copy[] = [];
   try {
-    copies.push(await copyOf(source, join(folder, `${name}.yaml`), originalFolderOf(source), args));
+    const shrunk = await copyOf(source, join(folder, `${name}.yaml`), originalFolderOf(source), args);
+    copies.push(shrunk);
     const original = originalOf(failure);
     if (existsSync(original)) {
       const path = join(folder, `${name}.original.yaml`);
-      copies.push(await copyOf(await findScenario(original), path, originalFolderOf(source), args));
+      copies.push(await copyOf(await findScenario(original), path, originalFolderOf(source), args, shrunk.title));
     }
     write(copies, folder);
   } catch (error) {
@@ -108,14 +109,18 @@ export async function keep(args: Args, terminal: Terminal): Promise<number> {
 interface Copy {
   readonly path: string;
   readonly text: string;
+  readonly title: string;
   /** Keeping the same failure again is no error. */
   readonly isKept: boolean;
   /** It has the settings of configuration files, and no longer reads those. */
   readonly hasCopiedSettings: boolean;
 }
 
-/** `home` is where the source's paths start. Throws unless the copy loads from its new folder. */
-async function copyOf(source: ScenarioSource, path: string, home: string, args: Args): Promise<Copy> {
+/**
+ * `home` is where the source's paths start. An original failure has the `title` of its shrunk one. Throws unless the
+ * copy loads from its new folder.
+ */
+async function copyOf(source: ScenarioSource, path: string, home: string, args: Args, title?: string): Promise<Copy> {
   const { file } = source;
   const folder = dirname(path);
   // Remove the `# source:` comment, whose path starts at the old folder.
@@ -130,11 +135,13 @@ async function copyOf(source: ScenarioSource, path: string, home: string, args: 
     { ...source, text, folder },
     { seed: undefined, mutant: undefined, overrides: [] },
   );
-  const settings = [...explicitTransport(scenario), ...requiredInvariants(text, scenario.name, invariants?.list)];
+  const required = requiredInvariants(text, title ?? scenario.name, invariants?.list);
+  const settings = [...explicitTransport(scenario), ...required];
   const kept = maskedFailureFile(withOverrides(text, settings), scenario);
   return {
     path,
     text: kept,
+    title: scenario.name,
     isKept: [text, kept].includes(disk.read(path)!),
     hasCopiedSettings: scenario.configuration !== undefined && withFiles === undefined,
   };

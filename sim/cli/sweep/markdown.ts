@@ -31,7 +31,8 @@ export function markdownOf(swept: Swept, page: SweepPage): string {
   const interrupted = campaign.isInterrupted ? " The sweep was interrupted." : "";
 
   const blocks = [
-    `# ${tableCell(page.title).replaceAll("#", "\\#")}`,
+    // Only a `#` at the end would close the heading. One in an address must stay as it is.
+    `# ${tableCell(page.title).replace(/#$/, "\\#")}`,
     paragraph(page.description),
     ...tablesOf(["", ...names.map(tableCell)], [...metricRows(metrics, cells), ...designRows(swept)]),
     paragraph(legendOf(metrics, cells, true)),
