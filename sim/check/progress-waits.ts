@@ -10,7 +10,7 @@
 import type { Value } from "../protocol.ts";
 import type { TraceEvent } from "../trace/event.ts";
 
-/** The widest first. A "copy" is one key at one node. */
+/** The widest first. A "key" is one kind of operation on one key, and a "copy" is that at one node. */
 export const WAIT_SUBJECTS = ["client", "kind", "key", "node", "copy"] as const;
 export type WaitSubject = (typeof WAIT_SUBJECTS)[number];
 
@@ -43,6 +43,9 @@ type WaitsByName = Map<string | number, Wait>;
 
 /** A client that was idle for a larger share of the deadline did not try throughout. */
 const MAX_IDLE_SHARE = 1 / 3;
+
+/** Reads of a key must not hide that its writes hang. */
+const targetOf = ({ f, key }: Attempt): string => `${f} ${key}`;
 
 export class Waits {
   readonly #withinNs: number;
@@ -87,7 +90,7 @@ export class Waits {
     this.#pending.set(operation, attempt);
     this.#join("client", client, attempt);
     this.#join("kind", f, attempt);
-    if (key !== "") this.#join("key", key, attempt);
+    if (key !== "") this.#join("key", targetOf(attempt), attempt);
   }
 
   /** An operation is sent to a sound node. */
@@ -96,7 +99,7 @@ export class Waits {
     if (attempt === undefined || attempt.node !== undefined || this.#earlier.has(attempt)) return;
     attempt.node = node;
     this.#join("node", node, attempt);
-    if (attempt.key !== "") this.#join("copy", `${node} ${attempt.key}`, attempt);
+    if (attempt.key !== "") this.#join("copy", `${node} ${targetOf(attempt)}`, attempt);
   }
 
   /** Any reply shows that its node and its key are not stuck, but only `isResponse` serves the client. */
@@ -107,7 +110,7 @@ export class Waits {
     attempt.endNs = time;
     attempt.metOutage = metOutage;
 
-    const { client, f, key, node } = attempt;
+    const { client, f, node } = attempt;
     if (this.#earlier.delete(attempt)) return this.#withdraw(attempt);
     if (isResponse) {
       this.#close("client", client, time);
@@ -115,10 +118,11 @@ export class Waits {
     }
     if (kind === "info") return;
 
-    this.#close("key", key, time);
+    const target = targetOf(attempt);
+    this.#close("key", target, time);
     if (node === undefined) return;
     this.#close("node", node, time);
-    this.#close("copy", `${node} ${key}`, time);
+    this.#close("copy", `${node} ${target}`, time);
   }
 
   #join(subject: WaitSubject, name: string | number, attempt: Attempt): void {

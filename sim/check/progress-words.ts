@@ -32,10 +32,10 @@ function claimOf({ subject, attempts }: Suspect, { nameOf }: ProgressWording): s
     case "kind":
       return `\`${f}\` operations stalled: none completed`;
     case "key":
-      return `operations on the key ${key} stalled: none completed`;
+      return `\`${f}\` operations on the key ${key} stalled: none completed`;
     case "node":
       return `operations sent to ${nameOf(node!)} stalled: none completed`;
     case "copy":
-      return `operations on the key ${key} stalled at ${nameOf(node!)}: none completed there`;
+      return `\`${f}\` operations on the key ${key} stalled at ${nameOf(node!)}: none completed there`;
   }
 }

@@ -40,6 +40,8 @@ interface Declined {
   untilNs: number;
 }
 
+type PeriodEnd = Pick<ProgressPeriod, "endNs" | "servesEveryKey">;
+
 export interface Recovery {
   readonly ns: number;
   /** Set if it never ended, so that `ns` is a lower bound. A clause. */
@@ -85,7 +87,7 @@ export class Progress implements TraceSink {
   readonly #clients = new Map<number, Waiting>();
   readonly #kinds = new ProgressByKind();
   readonly waits: Waits | undefined;
-  readonly #withinNs: number;
+  readonly withinNs: number;
   readonly #isRead: (f: string) => boolean;
   /** By kind of update, until it next succeeds. */
   readonly #declining = new Map<string, Declined>();
@@ -107,7 +109,7 @@ export class Progress implements TraceSink {
   constructor(options: ProgressOptions = {}) {
     const { refusals = {}, outside = Infinity, ownOperations = [], withinNs, isRead = () => false } = options;
     this.waits = withinNs === undefined ? undefined : new Waits(withinNs);
-    this.#withinNs = withinNs ?? Infinity;
+    this.withinNs = withinNs ?? Infinity;
     this.#isRead = isRead;
     this.#refusals = refusals;
     this.#isTimedOutRefusal = options.isTimedOutRefusal;
@@ -190,7 +192,7 @@ export class Progress implements TraceSink {
 
   /** The waits since the last fault that may be stalls. */
   suspects(given: Omit<ProgressPeriod, "withinNs">, format: TimeFormat): Suspect[] {
-    const period = { ...given, withinNs: this.#withinNs };
+    const period = { ...given, withinNs: this.withinNs };
     const sinceText = this.#sinceText(format);
     return suspectsAmong(this.waits!.found, period, ({ subject, attempts: [first], untilNs }) => {
       const { answeredNs } = this.#client(first!.client);
@@ -204,7 +206,7 @@ export class Progress implements TraceSink {
   }
 
   /** If no suspect was a stall. `undecided` may be one, and a copy of the run has served the clients in `served`. */
-  verdict(endNs: number, format: TimeFormat, undecided?: Suspect, served: ReadonlySet<number> = new Set()): Verdict {
+  verdict(period: PeriodEnd, format: TimeFormat, undecided?: Suspect, served?: ReadonlySet<number>): Verdict {
     const asked = this.#asked();
     const since = this.#sinceText(format);
     const unknown = (detail: string): Verdict => ({ ...this.#base, verdict: "unknown", detail });
@@ -215,12 +217,12 @@ export class Progress implements TraceSink {
     }
 
     const waiting = asked.filter(([, { answeredNs }]) => answeredNs < 0);
-    const servedInCopy = waiting.filter(([client]) => served.has(client)).length;
+    const servedInCopy = waiting.filter(([client]) => served?.has(client)).length;
     if (undecided !== undefined || waiting.length - servedInCopy === asked.length) {
-      const deadline = `${format(this.#withinNs)} to complete an operation after ${since}`;
-      return unknown(`the run ended at ${format(endNs)}, before every client had had ${deadline}`);
+      const deadline = `${format(this.withinNs)} to complete an operation after ${since}`;
+      return unknown(`the run ended at ${format(period.endNs)}, before every client had had ${deadline}`);
     }
-    return { ...this.#base, verdict: "pass", ...this.#pass(endNs, format, servedInCopy) };
+    return { ...this.#base, verdict: "pass", ...this.#pass(period, format, servedInCopy) };
   }
 
   get #base() {
@@ -228,12 +230,14 @@ export class Progress implements TraceSink {
     return { consistency: "progress", model: "clients", algorithm: "first answers", ...counts };
   }
 
-  #pass(endNs: number, format: TimeFormat, servedInCopy: number): Pick<Verdict, "evidence" | "detail"> {
+  #pass(period: PeriodEnd, format: TimeFormat, servedInCopy: number): Pick<Verdict, "evidence" | "detail"> {
+    const { endNs, servesEveryKey } = period;
     const asked = this.#asked();
     const since = this.#sinceText(format);
     const abandoned = this.#kinds.abandoned(this.#ownOperations);
     const gap = abandoned && `no \`${abandoned}\` was attempted after that, although they were common before`;
-    const evidence = { count: asked.length, noun: "client", gap, warning: this.#declinedText(format) };
+    const blockedKey = servesEveryKey ? undefined : this.#blockedKeyText(format);
+    const evidence = { count: asked.length, noun: "client", gap, warning: blockedKey ?? this.#declinedText(format) };
     if (servedInCopy > 0) {
       const inCopy = `${count(servedInCopy, "client")} only in a copy of the run, by trying again`;
       return { evidence, detail: `clients completed operations after ${since}, ${inCopy}` };
@@ -308,7 +312,7 @@ export class Progress implements TraceSink {
     const declined = this.#declining.get(f) ?? { f, error, fromNs: time, untilNs: time };
     this.#declining.set(f, declined);
     declined.untilNs = time;
-    if (time - declined.fromNs > this.#withinNs) this.#declined ??= declined;
+    if (time - declined.fromNs > this.withinNs) this.#declined ??= declined;
     return true;
   }
 
@@ -327,6 +331,18 @@ export class Progress implements TraceSink {
   #asked(): [endpoint: number, client: Waiting][] {
     const all = [...this.#clients.keys()].sort((a, b) => a - b).map((endpoint): [number, Waiting] => [endpoint, this.#client(endpoint)]);
     return all.filter(([, { firstNs, openBefore }]) => firstNs >= 0 || openBefore > 0);
+  }
+
+  /** Where the protocol does not guarantee every key, one that stops responding is only a warning. */
+  #blockedKeyText(format: TimeFormat): string | undefined {
+    const blocked = this.waits!.found.find(({ subject, attempts, untilNs }) => {
+      const isUnserved = subject === "key" && untilNs === Infinity;
+      return isUnserved && attempts.at(-1)!.startNs - attempts[0]!.startNs > this.withinNs;
+    });
+    if (blocked === undefined) return undefined;
+    const { f, key, startNs } = blocked.attempts[0]!;
+    const claim = `\`${f}\` operations on the key ${key} stalled`;
+    return `${claim}: none of ${blocked.attempts.length} completed after ${format(startNs)}`;
   }
 
   #declinedText(format: TimeFormat): string | undefined {

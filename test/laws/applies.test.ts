@@ -269,7 +269,7 @@ test("final reads do not take the pass of progress away", () => {
   expect(expectations.find(({ name }) => name === "progress")?.verdict).toBe("pass");
 });
 
-test("one redirect that the client does not follow shows neither a stall nor progress", () => {
+test("one redirect that the client does not follow is no stall: a copy follows it", () => {
   // n2 does not have the client's write yet, so it must not serve the read.
   const script = [
     { at: "100ms", client: "c1", write: "x", value: 1, to: "n1" },
@@ -286,7 +286,7 @@ test("one redirect that the client does not follow shows neither a stall nor pro
   })!;
   expect(result.metrics["operations.ok"]).toBe(1);
   expect(failuresOf(result)).toEqual([]);
-  expect(result.notAsked?.find(({ name }) => name === "progress")?.reason).toMatch(/`read` .* was redirected/);
+  expect(result.expectations.find(({ name }) => name === "progress")?.verdict).toBe("pass");
 });
 
 describe("in a period that a later fault ends", () => {

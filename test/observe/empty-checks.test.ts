@@ -45,8 +45,8 @@ describe("progress of each kind of operation", () => {
   test("writes that never complete fail it, although every client completes reads", () => {
     expect(progress(register(0, 9000))).toMatchObject({
       verdict: "fail",
-      detail: expect.stringContaining(
-        "`write` operations stalled: none completed between the end of the last fault (1s) and the end of the run (5s)",
+      detail: expect.stringMatching(
+        /`write` operations stalled: none completed between 1\.\d+s and the end of the run \(5s\)/,
       ),
     });
   });

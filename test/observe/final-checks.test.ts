@@ -1,7 +1,7 @@
 /** A run that ends too early for `converged` or `onEnd` continues quietly, and its verdict includes them. */
 import { describe, expect, test } from "vitest";
 import { ms, seconds } from "../../sim/kernel/time.ts";
-import { defineProtocol, type AnyProtocol } from "../../sim/protocol.ts";
+import { defineProtocol, withAll, type AnyProtocol } from "../../sim/protocol.ts";
 import { run } from "../runs.ts";
 import { loadFor } from "../../sim/scenario/load.ts";
 
@@ -84,8 +84,9 @@ describe.each(CHECKS)("$name", ({ name, alone }) => {
     expect([result.verdict, result.check?.verdict]).toEqual(["unknown", "unknown"]);
   });
 
-  test("is skipped under a permanent fault", () => {
-    const result = resultOf(queue(seconds(610)), ["faults=[{ at: 1s, isolate: n2 }]"]);
+  test("is skipped under a permanent fault that the protocol says it cannot survive", () => {
+    const protocol = { ...queue(seconds(610)), staysLive: withAll };
+    const result = resultOf(protocol, ["faults=[{ at: 1s, isolate: n2 }]"]);
     expect(result.notAsked?.map((skipped) => skipped.name)).toEqual([name === "converged" ? name : "drained"]);
   });
 });

@@ -107,6 +107,12 @@ describe.each(Object.entries(UNSOUND))("with %s", (_, settings) => {
   });
 });
 
+test.each(["1ms", "150ms"])("reads of a key do not hide that its writes hang, with links of %s", (latency) => {
+  const protocol = store(({ f, key }, { now }) => f === "write" && key === "k2" && now > seconds(3));
+  const result = runOf(protocol, { network: { latency }, workload: { rate: "20/s" } });
+  expect(result.expectations.find(({ name }) => name === "progress")).toMatchObject({ verdict: "fail", key: "k2" });
+});
+
 test("a core that the protocol declares insufficient stays a skip", () => {
   const protocol = store(between(3, Infinity), { staysLive: ({ available }: any) => available.length === 3 });
   const result = runOf(protocol, { workload: { rate: "5/s" }, faults: [{ at: "1s", crash: "n1" }] });

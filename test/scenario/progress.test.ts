@@ -30,7 +30,7 @@ function verdictWithoutCopy(events: readonly Happening[], endNs: number, withinN
   const suspects = progress.suspects(period, secondsText);
   const stall = suspects.find((suspect) => verdictOfHistory(suspect) === "fail");
   if (stall !== undefined) return progress.failure(stall, { nameOf: clientOf, format: secondsText });
-  return progress.verdict(endNs, secondsText, suspects.find((suspect) => verdictOfHistory(suspect) === "unknown"));
+  return progress.verdict(period, secondsText, suspects.find((suspect) => verdictOfHistory(suspect) === "unknown"));
 }
 
 const invoke = (time: number, node: number, operation: number): Happening => ({ kind: "invoke", time, node, operation });

@@ -1,10 +1,12 @@
 /**
- * Repeats a seed's run with more time if it had no verdict, and ended before one of its timers was due. A producer that
- * resends after 30 s serves nothing in a run of 5 s whose first message is lost, although it is correct.
+ * Repeats a seed's run with more time if it had no verdict or no response, and ended before one of its timers was due.
+ * A producer that resends after 30 s serves nothing in a run of 5 s whose first message is lost, although it is correct.
  */
 import { NS_PER_MS, seconds } from "../../kernel/time.ts";
+import { MIN_ATTEMPTS } from "../../observe/checks/rules/answers.ts";
 import { PATIENCE_NS } from "../../observe/checks/rules/continuation.ts";
 import { loadFor } from "../../scenario/load.ts";
+import type { Operations } from "../jobs/job.ts";
 import { fixedTiming, ifValid } from "../long-faults/scenarios.ts";
 import type { Watched } from "../long-faults/timers.ts";
 import { time, type Fields } from "../swarm/data.ts";
@@ -20,7 +22,9 @@ export const lengthened: Search = {
   applies: ({ plan }) => plan.swarm !== undefined && fixedTiming(plan) === undefined,
 
   run(runs, soFar) {
-    const { watched } = soFar;
+    const { kind, watched, operationsByKind = {} } = soFar;
+    if (kind === "pass" && !lacksResponses(Object.values(operationsByKind))) return soFar;
+
     const generated = watched?.scenario.generated;
     if (watched === undefined || generated === undefined) return soFar;
     const timerNs = longestUnfiredNs(watched);
@@ -46,6 +50,13 @@ export const lengthened: Search = {
     return run?.kind === "pass" ? { ...replacedBy(soFar, run), digest: soFar.digest } : soFar;
   },
 };
+
+/** As the check `answers` would find of this run alone. */
+function lacksResponses(kinds: readonly Operations[]): boolean {
+  const unserved = kinds.filter(({ answered }) => answered === 0);
+  if (unserved.length === kinds.length) return kinds.length > 0;
+  return unserved.some(({ invoked }) => invoked >= MIN_ATTEMPTS);
+}
 
 /** The last stage of a load goes on to the end of the workload, and may be an idle one. */
 function withLastStage(workload: Fields = {}, addedNs: number): Fields {

@@ -224,12 +224,12 @@ const isOdd = (key: string): boolean => Number(key.slice(1)) % 2 === 1;
 
 test.each(["1s", "30s"])("progress fails if half of 1,000 keys are blocked, with timeouts of %s", (timeout) => {
   const { verdict, detail } = progressOverManyKeys(isOdd, { timeout });
-  expect([verdict, detail]).toEqual(["fail", expect.stringMatching(/keys, such as k\d*[13579], stalled/)]);
+  expect([verdict, detail]).toEqual(["fail", expect.stringMatching(/the key k\d*[13579] stalled/)]);
 });
 
-test("progress warns if the keys that time out are never tried again", () => {
-  const { verdict, warning } = progressOverManyKeys(isOdd, { keys: { count: 1_000_000 } });
-  expect([verdict, warning]).toEqual(["pass", expect.stringContaining("may have stalled")]);
+test("progress fails even if the workload never tries a blocked key again", () => {
+  const { verdict, detail } = progressOverManyKeys(isOdd, { keys: { count: 1_000_000 } });
+  expect([verdict, detail]).toEqual(["fail", expect.stringMatching(/the key k\d*[13579] stalled.*In a copy/)]);
 });
 
 test.each([1, 2, 3])("timeouts that do not depend on the key block none (seed %i)", (seed) => {

@@ -71,5 +71,7 @@ test("the same server passes if reads do not delay its recovery", async () => {
 
 test("a server that is only too slow for that load passes", async () => {
   // The regular runs of some seeds overload it too, and those have no control run.
-  expect((await hunt(server(false, 120), 3)).runs).toBe(3);
+  const result = await hunt(server(false, 120), 13);
+  expect(result.runs).toBe(3);
+  expect(JSON.stringify(result)).toContain("the cluster is too slow for that load");
 });

@@ -53,6 +53,8 @@ export class LateDelivery {
     this.#runOperations = original.operations;
     this.#continuation = new Continuation(original, { sinks: [this.#log], watches: false });
     this.#continuation.admitFinalReads();
+    // The readers drain concurrently, which would overload a slow CPU, and a read that times out decides nothing.
+    this.#continuation.world.healed = [...original.healed, "cpu"];
     this.#script = this.#waits(timerNs);
     this.#untilNs = this.#script.next().value ?? undefined;
   }

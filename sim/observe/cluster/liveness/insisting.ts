@@ -22,6 +22,8 @@ import { canCopy, Continuation, inSlices, type Sliced } from "../../checks/rules
 
 /** How many operations the client sends within one deadline. On sound links, loss cannot hit them all. */
 export const ATTEMPTS = 20;
+/** So many could overload a slow system, so a second copy tries only this many. */
+const FEW_ATTEMPTS = 4;
 
 /** A copy is "undecided" if it ran out of steps, or a handler threw. */
 export type Recovery = "recovered" | "stalled" | "undecided";
@@ -60,7 +62,11 @@ export function* searchCopies(run: Run, suspects: readonly Suspect[]): Sliced<St
     if (tried.has(trial)) return undefined;
     tried.add(trial);
 
-    const recovery = canRepeat(world, attempt) ? yield* insist(world, suspect, insistence) : "undecided";
+    let recovery = canRepeat(world, attempt) ? yield* insist(world, suspect, insistence) : "undecided";
+    if (recovery === "stalled" && verdictOfHistory(suspect) !== "fail") {
+      const gentle = { ...insistence, every: Math.ceil(period.withinNs / FEW_ATTEMPTS), times: FEW_ATTEMPTS };
+      recovery = yield* insist(world, suspect, gentle);
+    }
     if (recovery === "recovered") served.add(attempt.client);
     if (recovery === "undecided") undecided.add(suspect);
     return recovery === "stalled" ? { suspect, insistence } : undefined;

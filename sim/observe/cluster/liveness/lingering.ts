@@ -21,28 +21,31 @@ function lastDelayEndNs({ lingering }: World, sinceNs: number): number {
 export const lingersUntilNs = (world: World, sinceNs: number): number =>
   Math.max(backoffEndNs(world), lastDelayEndNs(world, sinceNs), world.relaunchedNs);
 
-/**
- * Runs `check` with the limit `withinNs`, which it counts from `sinceNs`. If it fails, it runs again with a limit that
- * is longer by the time for which faults lingered. If the run ends before that deadline, a failure becomes unknown.
- */
-export function afterLingering(
-  { world, faults }: Run,
-  withinNs: number,
-  check: (withinNs: number) => Verdict,
-  sinceNs = faults.lastChangeNs,
-): Verdict {
-  const verdict = check(withinNs);
+/** By how much the faults before `sinceNs` extend a deadline, and why. Undefined if they do not. */
+export function lingeringOf({ world, faults }: Run, sinceNs: number): { addedNs: number; why: string } | undefined {
   const delays = [
     { cause: "TCP backed off", ns: backoffEndNs(world) - faults.lastChangeNs },
     { cause: "a delayed message or sync was in progress", ns: lastDelayEndNs(world, sinceNs) - sinceNs },
     { cause: "a process was starting", ns: world.relaunchedNs - sinceNs },
   ];
   const { cause, ns: addedNs } = delays.reduce((longest, delay) => (delay.ns > longest.ns ? delay : longest));
-  if (verdict.verdict !== "fail" || addedNs <= 0) return verdict;
+  if (addedNs <= 0) return undefined;
+  return { addedNs, why: `${cause} for ${formatDuration(addedNs)} after the last fault, which extends the limit` };
+}
 
+/**
+ * Runs `check` with the limit `withinNs`, which it counts from the last fault. If it fails, it runs again with a limit
+ * that is longer by the time for which faults lingered. If the run ends before that deadline, a failure becomes unknown.
+ */
+export function afterLingering(run: Run, withinNs: number, check: (withinNs: number) => Verdict): Verdict {
+  const { world, faults } = run;
+  const verdict = check(withinNs);
+  const lingering = lingeringOf(run, faults.lastChangeNs);
+  if (verdict.verdict !== "fail" || lingering === undefined) return verdict;
+
+  const { addedNs, why } = lingering;
   const extended = check(withinNs + addedNs);
-  const why = `${cause} for ${formatDuration(addedNs)} after the last fault, which extends the limit`;
-  const hasDeadlinePassed = lingersUntilNs(world, sinceNs) + withinNs <= world.now;
+  const hasDeadlinePassed = lingersUntilNs(world, faults.lastChangeNs) + withinNs <= world.now;
   if (extended.verdict !== "fail" || hasDeadlinePassed) return { ...extended, detail: `${extended.detail} (${why})` };
   return { ...extended, failure: undefined, verdict: "unknown", detail: `${why} beyond the end of the run` };
 }

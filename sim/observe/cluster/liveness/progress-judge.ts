@@ -23,6 +23,7 @@ import {
   searchHistory,
   type StallSearch,
 } from "./insisting.ts";
+import { lingeringOf } from "./lingering.ts";
 import { applicabilityAtEnd, observeLiveness } from "./observer.ts";
 import type { ProgressInPeriods } from "./progress.ts";
 import { linkFlaw } from "./soundness.ts";
@@ -65,7 +66,13 @@ export class ProgressJudge {
   verdict(): Verdict {
     const { stall, undecided, served } = this.#found;
     if (stall !== undefined) return this.#failure(stall.suspect, this.copyFailure()?.insistence);
-    return this.#checker.verdict(this.#run.world.now, formatInstant, undecided, served);
+
+    const checker = this.#checker;
+    const period = this.#lastPeriod;
+    const verdict = checker.verdict(period, formatInstant, undecided, served);
+    const isSlow = (checker.timeToRecover() ?? Infinity) > checker.withinNs;
+    const lingering = isSlow ? lingeringOf(this.#run, period.sinceNs) : undefined;
+    return lingering === undefined ? verdict : { ...verdict, detail: `${verdict.detail} (${lingering.why})` };
   }
 
   guaranteeVerdict(): LivenessVerdict {
@@ -74,7 +81,7 @@ export class ProgressJudge {
     if (isEarlier) return { verdict, applicability: { type: "applies" } };
 
     // No scenario can plan for a period that began by itself, as when a backlog drains.
-    const sinceNs = this.#inPeriods?.period.sinceNs ?? 0;
+    const { sinceNs } = this.#lastPeriod;
     const isUnplanned = verdict.verdict === "unknown" && sinceNs > this.#run.faults.lastChangeNs;
     const applicability = this.#applicability;
     return { verdict: isUnplanned ? { reason: verdict.detail, kind: "duration" } : verdict, applicability };
@@ -134,6 +141,10 @@ export class ProgressJudge {
   }
 
   #lastSuspects(): Suspect[] {
+    return suspectsOf(this.#run, this.#checker, this.#lastPeriod);
+  }
+
+  get #lastPeriod() {
     const { world, faults } = this.#run;
     const current = this.#run.observer(observeLiveness)?.periodsOf("progress")?.current;
     const period = this.#inPeriods?.period ?? current;
@@ -141,7 +152,7 @@ export class ProgressJudge {
     const isGuaranteed = this.#inPeriods !== undefined || period?.applicability.type === "applies";
     const servesEveryKey = isGuaranteed && period?.mayHideLoss === false;
     const sinceNs = this.#inPeriods?.period.sinceNs ?? faults.lastChangeNs;
-    return suspectsOf(this.#run, this.#checker, { sinceNs, endNs: world.now, isLast: true, servesEveryKey });
+    return { sinceNs, endNs: world.now, isLast: true, servesEveryKey };
   }
 
   #failure(suspect: Suspect, insistence?: Insistence): Verdict {
