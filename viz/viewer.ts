@@ -103,7 +103,7 @@ export class Viewer implements View {
     this.#texts = texts;
     this.element = h("div", { class: "viewer" }, header.element, panes.desk);
     header.element.append(editNote(this, this.element) ?? "");
-    this.#observer = new ResizeObserver(() => this.#resize());
+    this.#observer = new ResizeObserver(() => this.#resizeWithinFrame());
     this.session.onChange = (only) => this.#invalidate(only);
     onThemeChange(() => this.#resize(), closed);
     window.addEventListener("hashchange", (event) => this.#followAddress(new URL(event.newURL).hash.slice(1)), { signal: closed });
@@ -161,6 +161,15 @@ export class Viewer implements View {
     this.panes.resize();
     for (const panel of [...this.#panels, ...this.#texts]) panel.resize?.();
     this.#invalidate();
+  }
+
+  /**
+   * An observer is called after its frame's drawing, and a resize clears the canvases. So they are painted again at
+   * once. During Play, that happens whenever the heading gains or loses a line.
+   */
+  #resizeWithinFrame(): void {
+    this.#resize();
+    for (const panel of this.#onWindow) panel.update();
   }
 
   #invalidate(only?: "window"): void {

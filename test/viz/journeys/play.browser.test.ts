@@ -76,6 +76,54 @@ browserTest(
   LAPTOP,
 );
 
+/**
+ * Makes the heading taller, and tells whether the timeline is blank in that frame. Observers are called in the order of
+ * their creation, so this one sees what the browser is about to show.
+ */
+async function isBlankUnderTallerHeading(): Promise<boolean> {
+  let onResize = (): void => {};
+  new ResizeObserver(() => onResize()).observe(document.querySelector(".state")!);
+  // The first call only reports the present size.
+  await new Promise<void>((resolve) => (onResize = resolve));
+
+  const heading = document.querySelector<HTMLElement>(".selection .now")!;
+  heading.style.minHeight = `${heading.offsetHeight + 20}px`;
+  await new Promise<void>((resolve) => (onResize = resolve));
+
+  const canvas = document.querySelector<HTMLCanvasElement>(".timeline-ground")!;
+  const { data } = canvas.getContext("2d")!.getImageData(0, 0, canvas.width, canvas.height);
+  return data.every((channel) => channel === 0);
+}
+
+browserTest(
+  "during Play, the timeline is not blank in a frame in which the heading changes its height",
+  async (page) => {
+    await open(page, 3);
+    // Zoomed out and at a constant speed, the timeline stays a canvas.
+    await page.keyboard.press("0");
+    await page.keyboard.press("<");
+    await page.click(".play");
+    await page.waitForSelector(".is-playing .timeline:not(.is-folded)");
+    expect(await page.evaluate(isBlankUnderTallerHeading)).toBe(false);
+  },
+  LAPTOP,
+);
+
+browserTest(
+  "on a phone, a log entry shows the number of its term",
+  async (page) => {
+    await open(page, 5);
+    await page.locator(".step", { hasText: "is elected leader in term 2" }).click();
+    await drawn(page);
+    const prefixes = await page
+      .locator(".state .log-cell[data-term]:visible")
+      .evaluateAll((cells) => cells.map((cell) => getComputedStyle(cell, "::before").content));
+    expect(prefixes).toContain('"2"');
+    expect(prefixes).not.toContain("none");
+  },
+  { ...LAPTOP, viewport: { width: 390, height: 844 } },
+);
+
 for (const nodes of isNightly ? [3, 4, 5, 6, 7, 8, 9] : [9]) {
   browserTest(
     `with ${nodes} nodes, no label covers a vote, an arrow or another label`,
@@ -103,6 +151,16 @@ for (const nodes of isNightly ? [3, 4, 5, 6, 7, 8, 9] : [9]) {
   );
 }
 
+/** Opens a scenario of the manual's lease protocol. */
+async function openLease(page: Page, scenario: string): Promise<void> {
+  const cwd = emptyFolder();
+  writeFileSync(join(cwd, "lease.ts"), /```ts\n(.*?)```/s.exec(read("scenarios/manual/protocols/leases.md"))![1]!);
+  writeFileSync(join(cwd, "jump.yaml"), scenario);
+  const { stdout } = await splitbrain(["export", "jump.yaml", "--json"], { cwd });
+  await page.goto(pathToFileURL(join(cwd, JSON.parse(stdout).file)).href);
+  await replayDrawn(page);
+}
+
 // n1 holds the lease, and sleeps past its end. Then n2 gets the lease, and n1's clock is set back.
 const CLOCK_JUMP = `protocol: ./lease.ts
 nodes: 2
@@ -115,20 +173,51 @@ faults:
 browserTest(
   "a failure opens with its violation in view, and State marks both leases and shows each clock",
   async (page) => {
-    const cwd = emptyFolder();
-    writeFileSync(join(cwd, "lease.ts"), /```ts\n(.*?)```/s.exec(read("scenarios/manual/protocols/leases.md"))![1]!);
-    writeFileSync(join(cwd, "jump.yaml"), CLOCK_JUMP);
-    const { stdout } = await splitbrain(["export", "jump.yaml", "--json"], { cwd });
     await page.setViewportSize({ width: 1280, height: 600 });
-    await page.goto(pathToFileURL(join(cwd, JSON.parse(stdout).file)).href);
-    await replayDrawn(page);
+    await openLease(page, CLOCK_JUMP);
 
-    const violation = (await page.locator(".step[aria-current]", { hasText: "clock shows" }).boundingBox())!;
-    const list = (await page.locator(".summary-body").boundingBox())!;
-    expect(violation.y).toBeGreaterThanOrEqual(list.y);
-    expect(violation.y + violation.height).toBeLessThanOrEqual(list.y + list.height + 1);
+    async function checkViolationInView(): Promise<void> {
+      const violation = (await page.locator(".step[aria-current]", { hasText: "clock shows" }).boundingBox())!;
+      const list = (await page.locator(".summary-body").boundingBox())!;
+      expect(violation.y).toBeGreaterThanOrEqual(list.y);
+      expect(violation.y + violation.height).toBeLessThanOrEqual(list.y + list.height + 1);
+    }
+    await checkViolationInView();
     expect(await page.locator(".clock-row td").allTextContents()).toEqual(["25.520s (5s behind)", "30.520s"]);
     expect(await page.locator("tr:has-text('leaseUntil') [data-violated]").count()).toBe(2);
+
+    await page.locator(".flow-row").first().click();
+    await drawn(page);
+    await page.locator(".summary-body").evaluate((list) => list.scrollTo(0, 0));
+    await page.locator(".flow-row", { hasText: "invariant violated" }).click();
+    await drawn(page);
+    await checkViolationInView();
+  },
+  LAPTOP,
+);
+
+// The same after an outage of 33 days, which are 792 hours or 2,851,200 seconds.
+const LATE_CLOCK_JUMP = `protocol: ./lease.ts
+nodes: 2
+duration: 2851233s
+faults:
+  - { at: 0s, for: 2851201s, crash: n2 }
+  - { at: 10ms, for: 792h, pause: n1 }
+  - { at: 2851200.5s, for: 30s, pause: n1 }
+  - { at: 2851230.52s, for: 1s, skew: { nodes: n1, by: -5s } }`;
+
+browserTest(
+  "in the Sequence view, the numbers of the steps are in line beside times of milliseconds and of hours",
+  async (page) => {
+    await openLease(page, LATE_CLOCK_JUMP);
+    const times = await page.locator(".flow-gutter:has(.step-number) .flow-time").allTextContents();
+    expect(times).toContain("10ms");
+    expect(times).toContain("792h0m30.520s");
+
+    const leftEdges = await page
+      .locator(".flow-gutter .step-number")
+      .evaluateAll((numbers) => numbers.map((number) => number.getBoundingClientRect().left));
+    expect(new Set(leftEdges).size).toBe(1);
   },
   LAPTOP,
 );
