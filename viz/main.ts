@@ -127,9 +127,9 @@ const lengthenedFrom = new Map<string, string>();
 
 /** Shows a changed scenario beside the run at `original`, or beside that run's lengthened version. */
 async function goBeside(original: string, changed: BranchText): Promise<void> {
-  const addressOfText = async ({ name, source }: ScenarioText): Promise<string> =>
-    addressOf({ type: "scenario", packed: await packed(name, source), seed: undefined });
-  const baseline = changed.baseline && (await addressOfText(changed.baseline));
+  const addressOfText = async ({ name, source }: ScenarioText, originalUntilNs?: number): Promise<string> =>
+    addressOf({ type: "scenario", packed: await packed(name, source), seed: undefined, originalUntilNs });
+  const baseline = changed.baseline && (await addressOfText(changed.baseline, changed.originalUntilNs));
   if (baseline !== undefined) lengthenedFrom.set(baseline, original);
   visit(addressBeside(baseline ?? original, await addressOfText(changed)));
   await start();

@@ -6,6 +6,7 @@
  */
 import { h, iconButton } from "../dom.ts";
 import { parseAddress } from "../model/navigation/address.ts";
+import { wantedBy } from "../model/navigation/origin.ts";
 import { clusterPanel } from "../panels/cluster.ts";
 import { brand, themeButton, type PageActions } from "../panels/header.ts";
 import { summaryPanel } from "../panels/verdict/summary.ts";
@@ -13,10 +14,12 @@ import { whatIfMenu } from "../panels/what-if/whatIf.ts";
 import { onThemeChange } from "../theme.ts";
 import type { Panel } from "../view.ts";
 import type { Viewer } from "../viewer.ts";
+import { partsOf } from "./address.ts";
 import { Bar } from "./bar.ts";
 import type { Compared } from "./data.ts";
 import { figuresPanel } from "./figures.ts";
 import { Merged } from "./merged.ts";
+import { comparedFigures, type ComparedFigures } from "./originalPeriod.ts";
 import { RowsPanel } from "./rows.ts";
 import { Side } from "./side.ts";
 import { stripsPanel } from "./strips.ts";
@@ -24,7 +27,6 @@ import { comparisonSummary } from "./summary.ts";
 import { titlePanel, type RunChoice } from "./title.ts";
 import { useLabelsOf } from "../labels.ts";
 import { differencesOf, tradeSentences } from "../../sim/explain/figure/sentences.ts";
-import { figureIn } from "../panels/plot/outline.ts";
 import { effectOf, type Effect } from "./effect.ts";
 import { runNames, type RunNames } from "./settings.ts";
 
@@ -125,8 +127,9 @@ export class Comparison {
     const stories = storiesOf(this.#sides);
 
     const names = runNames(compared.differences);
-    const effect = this.#effect(names);
-    const figures = figuresPanel(this.#sides, this.#lead.session, names, tradeSentences(effect.differences));
+    const counted = comparedFigures(first.run, second.run, originalUntilOf(a) ?? originalUntilOf(b));
+    const effect = this.#effect(names, counted);
+    const figures = figuresPanel(this.#sides, counted, this.#lead.session, names, tradeSentences(effect.differences));
 
     const storyPanels = stories?.panels ?? [];
     const stagePanels = stages.flatMap(({ panels }) => panels);
@@ -143,13 +146,13 @@ export class Comparison {
   }
 
   /** Whether the second run turned out better. Each run's outcome includes the checks that the comparison added. */
-  #effect(names: RunNames): Effect {
+  #effect(names: RunNames, { figures }: ComparedFigures): Effect {
     const [first, second] = this.#sides;
     const outcomeOf = ({ run: { outcome }, name }: Side) => ({
       ...outcome,
       checks: [...outcome.checks, ...this.#compared.added[name]],
     });
-    const figureDifferences = differencesOf(figureIn(first.run), figureIn(second.run));
+    const figureDifferences = differencesOf(...figures);
     const { parting, addsFault } = this.#compared;
     return effectOf(
       outcomeOf(first),
@@ -389,6 +392,12 @@ export class Comparison {
       if (text !== location.hash) history.replaceState(null, "", text);
     }, ADDRESS_MS);
   }
+}
+
+/** The address carries it, so that a link to the comparison shows the same figures. */
+function originalUntilOf({ address }: ComparedRun): number | undefined {
+  const wanted = wantedBy(partsOf(address));
+  return wanted.type === "scenario" ? wanted.originalUntilNs : undefined;
 }
 
 /** Switches a run to the time axis, and restores its own axis when the comparison closes. */

@@ -5,9 +5,9 @@ import { h } from "../dom.ts";
 import type { Session } from "../model/navigation/session.ts";
 import { onScrub } from "../panels/drag.ts";
 import { OperationCard } from "../panels/plot/card.ts";
-import { figureIn } from "../panels/plot/outline.ts";
 import { saveButton } from "../panels/plot/save.ts";
 import type { Panel } from "../view.ts";
+import type { ComparedFigures } from "./originalPeriod.ts";
 import { PLAIN_NAMES, type RunNames } from "./settings.ts";
 import type { Side } from "./side.ts";
 
@@ -15,9 +15,16 @@ import type { Side } from "./side.ts";
  * `lead` is the longer run's session, which sets the playhead. `trade` has the summary's sentences. Dragging moves the
  * playhead, and a press also selects the operation or numbered step under the pointer.
  */
-export function figuresPanel(sides: readonly Side[], lead: Session, names: RunNames, trade: string[]): Panel {
+export function figuresPanel(
+  sides: readonly Side[],
+  { figures, scope }: ComparedFigures,
+  lead: Session,
+  names: RunNames,
+  trade: string[],
+): Panel {
+  const sentences = scope === undefined ? trade : [...trade, scope];
   const runs = sides.map(({ run, name }, at) => ({
-    figure: figureIn(run),
+    figure: figures[at]!,
     label: `${name}: ${names === PLAIN_NAMES ? run.story.header.scenario : names[at]}`,
   }));
   const cards = sides.map(({ session }) => new OperationCard(session));
@@ -26,7 +33,7 @@ export function figuresPanel(sides: readonly Side[], lead: Session, names: RunNa
   const scroller = h("div", { class: "compare-scroller", tabindex: 0, role: "group", "aria-label": "Figures" }, field);
   const save = saveButton(
     `${runs[0]!.figure.scenario} comparison`,
-    (options) => comparisonDrawing(runs, trade, options).svg,
+    (options) => comparisonDrawing(runs, sentences, options).svg,
   );
 
   let drawing: ReturnType<typeof comparisonDrawing> | undefined;
@@ -46,7 +53,7 @@ export function figuresPanel(sides: readonly Side[], lead: Session, names: RunNa
       if (scroller.clientWidth === 0) return;
       drawing = comparisonDrawing(
         runs,
-        trade,
+        sentences,
         { width: scroller.clientWidth },
         Math.min(innerHeight, scroller.clientHeight),
       );

@@ -99,6 +99,8 @@ export interface ScenarioText {
 export interface BranchText extends ScenarioText {
   /** Set if the change needs a longer run: the unchanged scenario, lengthened alike. The change is compared with it. */
   readonly baseline?: ScenarioText;
+  /** Set if the workload of both is longer too: when the original one ended. */
+  readonly originalUntilNs?: number | undefined;
 }
 
 /** The scenario, or why there is none; of one that was not changed, also what could be set otherwise. */

@@ -88,7 +88,13 @@ function withChange(original: Scenario, change: Change, originalName: string, ch
   const baseline = lengthened(original, times, loaderOf(original.source, baselineName));
   const longerName = nameAfter(change, original, baselineName);
   const { source } = lengthened(original, times, changedLoader(longerName));
-  return { name: longerName, source, baseline: { name: baselineName, source: baseline.source } };
+  const { until } = original.world.workload;
+  return {
+    name: longerName,
+    source,
+    baseline: { name: baselineName, source: baseline.source },
+    originalUntilNs: baseline.world.workload.until > until ? until : undefined,
+  };
 }
 
 /** A name lists the changes, the latest first: `seed 7 from 2s · leader-isolated`. */

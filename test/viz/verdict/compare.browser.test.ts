@@ -90,6 +90,44 @@ browserTest(
   },
 );
 
+// A majority is down for 2s of 5s, so about 80% of the operations succeed. `progress` needs 2s after the last fault.
+const FAILING = `protocol: raft
+nodes: 3
+duration: 5s
+workload: { rate: 20/s }
+faults: [{ at: 1s, for: 2s, crash: majority }]
+expect: { availability: ">= 82%", progress: { within: 2s } }`;
+
+browserTest("what if: a lengthened run keeps the original's figures and its failure, also in a link", async (page) => {
+  const chunks: Uint8Array[] = [];
+  const { result } = runScenario(parse(FAILING), { write: (bytes) => void chunks.push(bytes) });
+  await page.goto(`${await serveViewer({ failing: Buffer.concat(chunks) })}failing/#t=4900000000`);
+  await replayDrawn(page);
+  await page.keyboard.press("1");
+  await openMenu(page, "text=What if…");
+  await page.click('.menu-item:has-text("Crash n1 now")');
+
+  async function checkFigures(): Promise<void> {
+    await page.waitForSelector(".compare-figures svg");
+    await settled(page);
+    const texts = await page.locator(".compare-figures .plot-field text").allTextContents();
+    const prose = texts.join(" ");
+    expect(prose).toContain("The figures cover the operations sent before 5s, when the original workload ends.");
+    expect(prose.match(/availability@original is [\d.]+%, but must be >= 82%/g)).toHaveLength(2);
+
+    // The legend of each run has a count for each outcome.
+    const counts = texts.flatMap((text) => /^(\d+) (served|delayed|timed out|failed)$/.exec(text)?.[1] ?? []);
+    expect(counts.reduce((sum, count) => sum + Number(count), 0)).toBe(2 * result.metrics["operations.invoked"]!);
+  }
+  await checkFigures();
+  expect(await page.textContent(".run-tab.is-open strong")).toMatch(/^lengthened to /);
+
+  const link = await page.evaluate(() => location.href);
+  await page.goto("about:blank");
+  await page.goto(link);
+  await checkFigures();
+});
+
 slowBrowserTest("a step goes to its event, and what if opens at the first fault", async (page) => {
   await page.goto(`${await serveViewer({})}?scenario=raft/stale-reads`);
   await replayDrawn(page);

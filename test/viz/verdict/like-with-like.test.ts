@@ -1,10 +1,12 @@
 /** What if compares two runs of one workload and length, and describes an added fault by its harm. */
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { differencesOf } from "../../../sim/explain/figure/sentences.ts";
+import type { RunFigure } from "../../../sim/explain/figure/model.ts";
+import { differencesOf, leadSentence } from "../../../sim/explain/figure/sentences.ts";
 import { expectationsOf } from "../../../sim/run/lean.ts";
 import { bundledScenarios } from "../../../sim/scenario/bundled.ts";
 import { effectOf } from "../../../viz/compare/effect.ts";
+import { comparedFigures } from "../../../viz/compare/originalPeriod.ts";
 import { Session } from "../../../viz/model/navigation/session.ts";
 import { otherOption, troublesOfNode } from "../../../viz/model/navigation/whatIf.ts";
 import type { BranchText, Change } from "../../../viz/model/wire.ts";
@@ -22,14 +24,17 @@ function branchOf(...parameters: Parameters<typeof changedScenario>): BranchText
 }
 
 async function compared(original: Replay, change: Change) {
-  const { source, baseline } = branchOf(original.trace.header, change, checksOf(original.trace));
+  const { source, baseline, originalUntilNs } = branchOf(original.trace.header, change, checksOf(original.trace));
   const a = baseline === undefined ? original : await replayOf(baseline.source);
   const b = await replayOf(source);
   const { differences, addsFault } = commonGround(a.trace, b.trace);
-  const ofFigures = differencesOf(a.run.story.figure!, b.run.story.figure!);
+  const { figures } = comparedFigures(a.run, b.run, originalUntilNs);
+  const ofFigures = differencesOf(...figures);
   const effect = effectOf(a.run.outcome, b.run.outcome, ofFigures, true, undefined, 0, addsFault);
-  return { a, b, effect, settings: differences.map(({ path }) => path) };
+  return { a, b, figures, effect, settings: differences.map(({ path }) => path) };
 }
+
+const operationCount = ({ counts }: RunFigure): number => Object.values(counts).reduce((sum, count) => sum + count);
 
 function crashAt({ run }: Replay, timeNs: number, node: number): Change {
   const session = new Session(run);
@@ -84,6 +89,45 @@ test("a crash of the leader is described by its harm", async () => {
   expect(effect.headline).toMatch(/^The fault did harm: no operation succeeds for \d+ms, instead of no outage/);
 });
 
+const STEADY = `protocol: raft
+duration: 3s
+workload: { rate: 100/s }
+options: { electionTimeout: 400ms..600ms }
+expect: { progress: { within: 1500ms } }`;
+
+test("a crash of the leader just before the original workload ends counts with its whole outage", async () => {
+  const original = await replayOf(STEADY);
+  const leader = original.run.nodes.findIndex(
+    (_, node) => original.run.roleAt(node, original.run.count - 1)!.role === "leader",
+  );
+  const { figures, effect } = await compared(original, crashAt(original, 2.9e9, leader));
+
+  // No follower starts an election within 400ms of the last heartbeat.
+  expect(figures[1].outages[0]!.untilNs).toBeGreaterThan(3.2e9);
+  expect(operationCount(figures[1])).toBe(operationCount(original.run.story.figure!));
+  expect(effect.headline).toMatch(/^The fault did harm: no operation succeeds for/);
+});
+
+test("an outage after the original workload is in neither the figures nor the headline", async () => {
+  const original = await replayOf(STEADY);
+  const fault = "{ at: 3500ms, for: 500ms, crash: all }";
+  const { b, figures, effect } = await compared(original, { type: "fault", name: "crash", fault });
+  expect(b.result.outages).toHaveLength(1);
+  expect(figures[1].outages).toEqual([]);
+  expect(effect.differences).toEqual([]);
+});
+
+test("the sentence above a figure counts the stale reads of the original workload", async () => {
+  const original = await replayOf(`protocol: lww-register
+duration: 4s
+workload: { rate: 50/s, keys: 2, until: 2s }
+expect: { progress: { within: 1s } }`);
+  const { a, figures } = await compared(original, crashAt(original, 1.9e9, 0));
+  const staleReads = original.run.story.figure!.counts.stale;
+  expect(a.run.story.figure!.counts.stale).toBeGreaterThan(staleReads);
+  expect(leadSentence(figures[0])).toMatch(new RegExp(`\\b${staleReads} reads were stale`));
+});
+
 const lateCrash = (atNs: number, forNs: number, node: string): Change => ({
   type: "fault",
   name: "crash",
@@ -121,12 +165,13 @@ test.each(testedProtocols)(
   async (protocol) => {
     for (const seed of seeds) {
       const original = await replayOf(`protocol: ${protocol}\nseed: ${seed}\nduration: 2s\nworkload: { rate: 10/s }`);
-      const { a, b, effect, settings } = await compared(
+      const { a, b, figures, effect, settings } = await compared(
         original,
         crashAt(original, 1.9e9, seed % original.run.nodes.length),
       );
       expect(settings).toEqual(["extra faults"]);
       expect(a.trace.header.durationNs).toBe(b.trace.header.durationNs);
+      expect(operationCount(figures[0])).toBe(operationCount(original.run.story.figure!));
       expect(effect.headline).toMatch(/^The fault (did|made)/);
     }
   },

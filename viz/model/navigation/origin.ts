@@ -22,6 +22,8 @@ export type WantedScenario =
       readonly seed: number | undefined;
       /** The virtual time at which the replay opens. */
       readonly atNs?: number | undefined;
+      /** If What if has lengthened its workload: when that ended before. A comparison's figures end there. */
+      readonly originalUntilNs?: number | undefined;
     };
 
 const sweptIf = (parts: URLSearchParams, of: WantedScenario): Wanted =>
@@ -30,10 +32,14 @@ const sweptIf = (parts: URLSearchParams, of: WantedScenario): Wanted =>
 export function wantedBy({ search, hash }: Pick<Location, "search" | "hash">): Wanted {
   const [query, fragment] = [new URLSearchParams(search), new URLSearchParams(hash.slice(1))];
   const packed = fragment.get("run");
-  if (packed !== null) return sweptIf(fragment, { type: "scenario", packed, seed: seedOf(fragment) });
+  if (packed !== null) {
+    const originalUntilNs = wholeNumberIn(fragment, "original");
+    return sweptIf(fragment, { type: "scenario", packed, seed: wholeNumberIn(fragment, "seed"), originalUntilNs });
+  }
+
   const parts = ["scenario", "file", "scenarios"].some((name) => fragment.has(name)) ? fragment : query;
   const id = parts.get("scenario");
-  if (id !== null) return sweptIf(parts, { type: "bundled", id, seed: seedOf(parts) });
+  if (id !== null) return sweptIf(parts, { type: "bundled", id, seed: wholeNumberIn(parts, "seed") });
   const name = parts.get("file");
   return name !== null ? { type: "file", name } : { type: parts.has("scenarios") ? "list" : "trace" };
 }
@@ -44,8 +50,11 @@ export function addressOf(wanted: Wanted): string {
   switch (wanted.type) {
     case "bundled":
       return `?scenario=${encodeURIComponent(wanted.id).replaceAll("%2F", "/")}${seed}`;
-    case "scenario":
-      return `?run#run=${wanted.packed}${seed}${wanted.atNs === undefined ? "" : `&t=${wanted.atNs}`}`;
+    case "scenario": {
+      const original = wanted.originalUntilNs === undefined ? "" : `&original=${wanted.originalUntilNs}`;
+      const time = wanted.atNs === undefined ? "" : `&t=${wanted.atNs}`;
+      return `?run#run=${wanted.packed}${seed}${original}${time}`;
+    }
     case "experiment":
       return `${addressOf(wanted.of)}&sweep`;
     case "file":
@@ -62,8 +71,8 @@ export function inFragment(address: string): string {
   return `#${address.replace(/^\?(run#)?/, "").replace("#", "&")}`;
 }
 
-function seedOf(parts: URLSearchParams): number | undefined {
-  const text = parts.get("seed");
+function wholeNumberIn(parts: URLSearchParams, name: string): number | undefined {
+  const text = parts.get(name);
   return text !== null && /^\d{1,16}$/.test(text) && Number.isSafeInteger(Number(text)) ? Number(text) : undefined;
 }
 
