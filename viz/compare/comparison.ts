@@ -17,6 +17,7 @@ import type { Viewer } from "../viewer.ts";
 import { partsOf } from "./address.ts";
 import { Bar } from "./bar.ts";
 import type { Compared } from "./data.ts";
+import { figureDifferences } from "./figureDifferences.ts";
 import { figuresPanel } from "./figures.ts";
 import { Merged } from "./merged.ts";
 import { comparedFigures, type ComparedFigures } from "./originalPeriod.ts";
@@ -26,7 +27,7 @@ import { stripsPanel } from "./strips.ts";
 import { comparisonSummary } from "./summary.ts";
 import { titlePanel, type RunChoice } from "./title.ts";
 import { useLabelsOf } from "../labels.ts";
-import { differencesOf, tradeSentences } from "../../sim/explain/figure/sentences.ts";
+import { tradeSentences } from "../../sim/explain/figure/sentences.ts";
 import { effectOf, type Effect } from "./effect.ts";
 import { runNames, type RunNames } from "./settings.ts";
 
@@ -152,12 +153,11 @@ export class Comparison {
       ...outcome,
       checks: [...outcome.checks, ...this.#compared.added[name]],
     });
-    const figureDifferences = differencesOf(...figures);
     const { parting, addsFault } = this.#compared;
     return effectOf(
       outcomeOf(first),
       outcomeOf(second),
-      figureDifferences,
+      figureDifferences(...figures, addsFault),
       this.#isChange,
       names,
       parting?.timeNs,

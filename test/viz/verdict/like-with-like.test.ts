@@ -2,10 +2,11 @@
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import type { RunFigure } from "../../../sim/explain/figure/model.ts";
-import { differencesOf, leadSentence } from "../../../sim/explain/figure/sentences.ts";
+import { leadSentence } from "../../../sim/explain/figure/sentences.ts";
 import { expectationsOf } from "../../../sim/run/lean.ts";
 import { bundledScenarios } from "../../../sim/scenario/bundled.ts";
 import { effectOf } from "../../../viz/compare/effect.ts";
+import { figureDifferences } from "../../../viz/compare/figureDifferences.ts";
 import { comparedFigures } from "../../../viz/compare/originalPeriod.ts";
 import { Session } from "../../../viz/model/navigation/session.ts";
 import { otherOption, troublesOfNode } from "../../../viz/model/navigation/whatIf.ts";
@@ -29,7 +30,7 @@ async function compared(original: Replay, change: Change) {
   const b = await replayOf(source);
   const { differences, addsFault } = commonGround(a.trace, b.trace);
   const { figures } = comparedFigures(a.run, b.run, originalUntilNs);
-  const ofFigures = differencesOf(...figures);
+  const ofFigures = figureDifferences(...figures, addsFault);
   const effect = effectOf(a.run.outcome, b.run.outcome, ofFigures, true, undefined, 0, addsFault);
   return { a, b, figures, effect, settings: differences.map(({ path }) => path) };
 }
@@ -87,6 +88,23 @@ test("a crash of the leader is described by its harm", async () => {
   );
   const { effect } = await compared(original, crashAt(original, 2e9, leader));
   expect(effect.headline).toMatch(/^The fault did harm: no operation succeeds for \d+ms, instead of no outage/);
+});
+
+test("a longer outage that both runs have does not hide the outage of an added fault", async () => {
+  const original = await replayOf(`protocol: raft
+nodes: 3
+duration: 5s
+workload: { rate: 50/s }
+options: { electionTimeout: 300ms..400ms }
+faults: [{ at: 1200ms, for: 1500ms, crash: all }]
+guarantees: off`);
+  const { a, b, effect } = await compared(original, {
+    type: "fault",
+    name: "crash",
+    fault: "{ at: 4s, crash: leader }",
+  });
+  expect([a, b].map(({ result }) => result.outages!.length)).toEqual([1, 2]);
+  expect(effect.headline).toMatch(/^The fault did harm: no operation succeeds for \d+ms, in an additional outage/);
 });
 
 const STEADY = `protocol: raft
