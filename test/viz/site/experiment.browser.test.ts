@@ -6,7 +6,7 @@ import { parseXml } from "@rgrove/parse-xml";
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { folderWith } from "../../cli/hunting.ts";
-import { splitbrain } from "../../cli/cli.ts";
+import { outcomeOf, printed, splitbrain, start } from "../../cli/cli.ts";
 import { barriersOn } from "../layout/access.ts";
 import { browserTest, serveViewer } from "../browser.ts";
 
@@ -101,6 +101,27 @@ browserTest("the trace of one cell leads to the whole experiment, with its --set
   await page.getByText("Finished.", { exact: true }).waitFor();
   expect(await download(page, "Download all runs")).toBe(readFileSync(join(cwd, table), "utf8"));
   expect(await download(page, "Download scenario.yaml")).toContain("seed: 7");
+});
+
+browserTest("`view` runs an experiment with a user's module, with the results of `sweep`", async (page) => {
+  const cwd = folderWith({
+    "mine.ts": `import { extend } from "splitbrain";\nexport default extend("raft", { name: "mine" }, () => ({}));`,
+    "mine.yaml": TEXT.replace("protocol: lww-register", "protocol: ./mine.ts").replace("repeat: 5", "repeat: 2"),
+  });
+  const { files } = JSON.parse((await splitbrain(["sweep", "mine.yaml", "--json", "--workers", "1"], { cwd })).stdout);
+  const child = start(["view", "mine.yaml", "--port", "0", "--quiet"], { cwd });
+  const ended = outcomeOf(child);
+  try {
+    await page.goto((await printed(child, "stdout", /\n/)).trim());
+    await page.getByRole("button", { name: "Run the whole experiment" }).click();
+    await page.getByText("Finished.", { exact: true }).waitFor();
+    expect(await download(page, "Download all runs")).toBe(readFileSync(join(cwd, files.table), "utf8"));
+    // The page polls for saves, and would log an error once the server has stopped.
+    await page.goto("about:blank");
+  } finally {
+    child.kill("SIGINT");
+  }
+  await ended;
 });
 
 browserTest("a violated level opens a replay that fails it, and a slice opens at its start", async (page) => {

@@ -75,7 +75,7 @@ browserTest("Enter wraps around to the first match, and a stale read shows its o
   expect(await page.inputValue(".key-choice")).toBe("");
 });
 
-browserTest("an experiment's command names its download, and a curve opens a run", async (page) => {
+browserTest("an experiment names its download, a phone has its legend, and a curve opens a run", async (page) => {
   await page.goto(await serveViewer({}));
   const result = { version: 1, verdict: "pass", files: { page: "out/sweep.html" } };
   await drop(page, "sweep.json", JSON.stringify(result));
@@ -88,6 +88,16 @@ browserTest("an experiment's command names its download, and a curve opens a run
   await page.getByText("Finished.").waitFor();
   expect(await page.locator(".experiment footer code").textContent()).toMatch(/^splitbrain sweep scenario\.yaml /);
 
+  await page.setViewportSize({ width: 390, height: 844 });
+  const legend = page.locator(".curve-legend li:visible");
+  expect(await legend.allTextContents()).toEqual([expect.stringContaining("3"), expect.stringContaining("5")]);
+  for (const item of await legend.all()) {
+    const { x, width } = (await item.boundingBox())!;
+    expect(x).toBeGreaterThanOrEqual(0);
+    expect(x + width).toBeLessThanOrEqual(390);
+  }
+
+  await page.setViewportSize({ width: 1440, height: 900 });
   await page.locator(".over-time [data-cell='1'] path").last().dispatchEvent("click");
   await expect.poll(() => page.textContent(".run-tab.is-open")).toContain("5");
   await page.waitForSelector(".clock");

@@ -48,7 +48,10 @@ function checkTypedTimes({ run, summary: { steps }, events }: Replay): void {
   for (const text of [...labels, ...typed]) expect(printedAfter(text)).toContain(text);
 }
 
-/** During a first Play with a slow worker, the timeline always has the clock, and one drawing is prepared at a time. */
+/**
+ * During a first Play with a slow worker, the timeline always has the clock, one drawing is prepared at a time, and a
+ * step keeps its title while its drawing is shown.
+ */
 async function checkFirstPlay({ run, findMechanism }: Replay): Promise<void> {
   const replies: (() => void)[] = [];
   const slowly: Replay["findMechanism"] = (query) =>
@@ -56,6 +59,7 @@ async function checkFirstPlay({ run, findMechanism }: Replay): Promise<void> {
   const session = new Session(run, undefined, slowly);
   if (!session.isStory) return;
 
+  const titleOfStep = new Map<number, string>();
   const openingRequests = replies.length;
   session.togglePlaying();
   expect(replies).toHaveLength(openingRequests);
@@ -69,6 +73,14 @@ async function checkFirstPlay({ run, findMechanism }: Replay): Promise<void> {
     const range = session.folded?.axis.range ?? { fromNs: 0, untilNs: Infinity };
     const isInView = share >= 0 && share <= 1 && range.fromNs <= session.timeNs && session.timeNs <= range.untilNs;
     expect(isInView, `${session.caption} at ${session.timeNs}`).toBe(true);
+
+    const { playedStep, caption } = session;
+    if (session.playing && session.mechanism !== undefined && playedStep !== undefined) {
+      const [title] = headingOf({ session, run }, caption!, () => "");
+      expect(title).toBe(titleOfStep.get(playedStep) ?? title);
+      titleOfStep.set(playedStep, title);
+    }
+
     if (frame % 5 > 0 || replies.length === 0) continue;
     replies.shift()!();
     await new Promise(setImmediate);
@@ -172,6 +184,22 @@ faults: [{ at: 1500ms, for: 1500ms, partition: [[n1, n2, n3], rest] }]`);
   const responder = run.nodes.find((name) => !spread.lanes.some(({ node, isReplica }) => isReplica && node === name))!;
   const text = followedText({ ...spread, read: { ...spread.read!, responder, responses: [] } });
   expect(text).toMatch(/^No replica of \w+ took part\..* gets .* at \d/);
+});
+
+test("the step of slow operations gives its example's latency, even if that is a stale read too", async () => {
+  const replay = await replayOf(`protocol: quorum-store
+nodes: 6
+seed: 2
+duration: 4s
+options: { quorum: sloppy }
+workload: { clients: 6, rate: 60/s, keys: 2, target: sticky, retry: false, until: 3s }
+faults: [{ at: 1500ms, for: 1500ms, partition: [[n1, n2, n3], rest] }]`);
+  const { heading, shown } = (await headingsOf(replay)).find((step) => step.heading.includes("operations are slow"))!;
+  const example = replay.run.story.figure!.unsampled.find(({ id }) => id === shown.id)!;
+  const response = replay.events.find(({ kind, operation }) => kind === "ok" && operation === shown.operation)!;
+
+  expect(example.stale).toBeDefined();
+  expect(heading).toContain(`${example.text} took ${Math.round((response.time - shown.time) / 1e6)}ms`);
 });
 
 const seeds = Array.from({ length: sampled(2, 6) }, (_, index) => index + 1);
