@@ -15,29 +15,32 @@ import { wallMs } from "../platform/clock.ts";
 import { complete } from "../platform/generators.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { Pace } from "./driving/pace.ts";
-import { WallClockLimit } from "./driving/patience.ts";
+import { SlowRunLimit } from "./driving/patience.ts";
+import { StoppedClockDetector } from "./driving/stopped-clock.ts";
 import { Whereabouts } from "./driving/whereabouts.ts";
 import { review, Run, type RunOptions, type RunOutcome } from "./run.ts";
-import { wallLimitMs } from "./subject.ts";
 import type { ObserverList } from "./observer.ts";
 
-/** Calls `work` under a limit of wall time, because a handler may never return. The rest is for its error message. */
+/**
+ * Calls `work` under a time limit, because a handler may never return. With `describeHandler`, the limit applies to each
+ * handler's call, and otherwise to all of `work`. The rest is for its error.
+ */
 export type Guard = <Result>(
   work: () => Result,
-  describeHandler: () => string,
+  describeHandler?: () => string,
   scenario?: Scenario,
   describeInput?: () => string,
 ) => Result;
 
 /** How to drive a run. Without any of these, it runs to its end. */
 export interface Driving {
-  // Limits on wall time. Exceeding one throws.
+  // Limits on real time. Exceeding one throws.
 
-  /** Limits the time of one slice, and so of one handler. */
+  /** Limits the time of one handler. */
   readonly guard?: Guard | undefined;
   /** True: the guard does not cover the start, at which real programs may be set up for minutes. */
   readonly trustsStart?: boolean;
-  /** The wall time that 100,000 steps may take. A slower run throws a SlowRunError. */
+  /** The CPU time that 100,000 steps may take. A slower run throws a SlowRunError. */
   readonly patienceMs?: number | undefined;
 
   // Deterministic limits. They stop the run at the same step on every machine.
@@ -65,11 +68,11 @@ export interface Driven {
   readonly whereabouts: Whereabouts;
 }
 
-/** The guard starts a thread each time, so one call covers as many steps as fit into this wall time. */
+/** A call of the guard costs as much as many steps, so it covers as many steps as fit into this wall time. */
 const SLICE_MS = 50;
 /** A slice is also limited in steps, because the clock may stand still, as under a test runner's fake timers. */
 const MAX_SLICE_STEPS = 500_000;
-/** Handlers can become slow at any time. A batch is then interrupted, so that the guard's limit is one on a handler. */
+/** Handlers can become slow at any time. A batch is then interrupted, so that the caller soon gets control. */
 const INTERRUPT_AFTER_MS = 100;
 /** Reading the clock at every event would slow a fast run. */
 const EVENTS_PER_CLOCK_READ = 16;
@@ -93,7 +96,7 @@ export function* drive(
     const run = guard(runSlice, describeHandler, scenario, describeInput);
 
     const isInProgress = !run.isOver && !run.isInterrupted;
-    const reason = isInProgress ? abortReason?.(run.world.steps()) : undefined;
+    const reason = isInProgress ? (slicer.stoppedClock ?? abortReason?.(run.world.steps())) : undefined;
     if (reason !== undefined) {
       const busiestInputs = whereabouts.busiest.clause((endpoint) => run.world.nameOf(endpoint));
       run.giveUp(reason + busiestInputs);
@@ -125,27 +128,30 @@ export const driveToEnd = (scenario: Scenario, observers: ObserverList, options:
 
 /** Creates a run, and advances it one slice at a time. */
 class Slicer {
-  readonly whereabouts: Whereabouts;
+  readonly whereabouts = new Whereabouts();
   /** The run has no more steps, or has reached a deterministic limit. */
   hasEnded = false;
+  /** The reason to abort the run, once its virtual clock has stopped. */
+  stoppedClock: string | undefined;
   readonly #scenario: Scenario;
   readonly #observers: ObserverList;
   readonly #options: RunOptions;
   readonly #driving: Driving;
   /** Adapts the size of a batch to the protocol's speed. */
   readonly #pace = new Pace();
-  readonly #wallClockLimit: WallClockLimit;
+  readonly #slowRunLimit: SlowRunLimit | undefined;
+  readonly #clockDetector: StoppedClockDetector;
   #run: Run | undefined;
 
   constructor(scenario: Scenario, observers: ObserverList, options: RunOptions, driving: Driving) {
-    this.whereabouts = Whereabouts.of(scenario);
     this.#scenario = scenario;
     this.#observers = observers;
     this.#options = { ...options, sinks: [...(options.sinks ?? []), this.whereabouts] };
     this.#driving = driving;
 
-    const { patienceMs } = driving;
-    this.#wallClockLimit = new WallClockLimit(patienceMs === undefined ? Infinity : wallLimitMs(patienceMs, scenario));
+    const { patienceMs, mostSteps = Infinity } = driving;
+    this.#slowRunLimit = patienceMs === undefined ? undefined : new SlowRunLimit(patienceMs, scenario);
+    this.#clockDetector = new StoppedClockDetector(scenario, mostSteps);
   }
 
   /** Creates the run on the first call, which boots its nodes. */
@@ -175,7 +181,7 @@ class Slicer {
     const startMs = wallMs();
 
     // What follows the end of a run has its own limit.
-    const stepsLeft = run.isOver ? Infinity : mostSteps - stepsBefore;
+    const stepsLeft = run.isOver ? Infinity : Math.min(mostSteps, this.#clockDetector.dueStep) - stepsBefore;
     const batchSteps = Math.min(cutoff?.everySteps ?? this.#pace.steps, stepsLeft);
 
     // A cutoff must be checked at fixed steps, so the clock may not interrupt its batches.
@@ -191,7 +197,8 @@ class Slicer {
     this.#pace.took(wallMs() - startMs);
 
     const isOutOfSteps = !run.isOver && world.steps() >= mostSteps;
-    this.hasEnded = !hasMore || cutoff?.isReached(run) === true || isOutOfSteps;
-    if (!this.hasEnded) this.#wallClockLimit.spend(world.steps() - stepsBefore);
+    this.stoppedClock = run.isOver ? undefined : this.#clockDetector.check(world.steps(), world.now);
+    this.hasEnded = !hasMore || cutoff?.isReached(run) === true || isOutOfSteps || this.stoppedClock !== undefined;
+    if (!this.hasEnded) this.#slowRunLimit?.spend(world.steps() - stepsBefore);
   }
 }

@@ -17,6 +17,7 @@ import type { Asked, Effect, Origin } from "./context.ts";
 import { Durability, type Device, type Outgoing } from "./durability/durability.ts";
 import { atOnce, isForbidden } from "./forbidden.ts";
 import { originAt, type Host, type Input } from "./host.ts";
+import { lastCall } from "./last-call.ts";
 import { sessionName } from "./program.ts";
 import { Forwarder } from "./requests/forwarder.ts";
 import { PartClient, type SavedQueries } from "./requests/part-client.ts";
@@ -189,6 +190,10 @@ export class Runtime {
   step(input: Input): Asked | HandlerFailure {
     if (input.type === "boot") this.#actor = this.#newActor();
     const actor = this.#actor;
+
+    lastCall.count += 1;
+    lastCall.node = this.#topology.nameOf(this.#environment.index);
+    lastCall.input = input;
 
     actor.begin();
     try {

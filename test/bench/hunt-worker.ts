@@ -42,7 +42,7 @@ export function generateRun(generation: Generation, seed: number, attempt = 0): 
 }
 
 const plan = swarmPlan(process.argv[2] as string, protocols);
-const guard = watchdog(600_000, () => process.exit(1));
+const guard = watchdog(600_000);
 
 process.on("message", ({ seeds, scenarios }: Batch) => {
   [given, generated] = [scenarios, {}];

@@ -1,19 +1,19 @@
 /** Runs an exploration in slices, between which it shows progress and checks time, memory and Ctrl-C. */
 import { getHeapStatistics } from "node:v8";
 import { Pace } from "../../run/driving/pace.ts";
+import { lastHandler } from "../../run/driving/whereabouts.ts";
 import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { countOf, formatBytes, formatCount, formatTime } from "../../explain/index.ts";
 import type { Exploration } from "../../explore/exploration.ts";
 import { summaryOf } from "../../explore/result.ts";
-import { restoreMachine } from "../../platform/guard.ts";
-import { UsageError } from "../../input/usage-error.ts";
 import type { Caller } from "../caller.ts";
 import { expectLargeHeap } from "../run/engine.node.ts";
+import { throwWithAdvice } from "../run/handler-guard.node.ts";
 
 export interface Limits {
   readonly timeMs: number;
   readonly memoryBytes: number;
-  /** The longest that a handler or an invariant may take, in wall-clock time. */
+  /** The longest that a handler or an invariant may take, in CPU time. */
   readonly stallMs: number;
 }
 
@@ -31,16 +31,17 @@ export async function searchWithin(
   expectLargeHeap();
   const begunMs = performance.now();
   const pace = new Pace();
-  const guard = watchdog(limits.stallMs, () => endStalled(limits.stallMs));
+  const guard = watchdog(limits.stallMs, { onStop: throwWithAdvice });
   let isInterrupted = false;
   const release = caller.onInterrupt(() => {
     isInterrupted = true;
     exploration.stop("it was interrupted");
   });
+  const describeHandler = () => `${lastHandler()}, or an invariant after it`;
   const advance = () => exploration.advance(pace.steps);
   try {
     // `guard` runs one slice under the watchdog, and returns whether there is more to do. `pace` sizes the slices.
-    for (let sliceMs = begunMs; guard(advance, () => ""); sliceMs = performance.now()) {
+    for (let sliceMs = begunMs; guard(advance, describeHandler); sliceMs = performance.now()) {
       pace.took(performance.now() - sliceMs);
       const elapsedMs = performance.now() - begunMs;
       const reason = exceeded(limits, elapsedMs, growthOf(exploration, FAN_OUT * pace.steps));
@@ -82,12 +83,4 @@ function progressOf({ round }: Exploration): string {
   const { depth } = summaryOf(round);
   const waiting = formatCount(search.states - search.expanded);
   return `  depth ${depth}  ${countOf(search.states, "state")}  ${waiting} in the queue  ${formatBytes(usedBytes())}`;
-}
-
-function endStalled(stallMs: number): never {
-  restoreMachine();
-  throw new UsageError(
-    `a handler or an invariant did not return within ${formatTime(stallMs * 1e6)}`,
-    "Look for an endless loop. If it is only slow, raise the limit with --run-timeout.",
-  );
 }

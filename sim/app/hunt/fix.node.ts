@@ -12,7 +12,6 @@ import type { Failure, Outcome } from "../../campaign/jobs/job.ts";
 import { withoutResult } from "../../campaign/jobs/run-job.ts";
 import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { remark } from "../../explain/remarks/remark.ts";
-import { restoreMachine } from "../../platform/guard.ts";
 import type { ExpectationResult } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 
@@ -48,10 +47,7 @@ async function judgeFix(
 ): Promise<Partial<Pick<Outcome, "failures" | "remarks">>> {
   const { budget, mostEvents, stallMs } = settings;
   const spending = new Spending({ mostEvents, stallMs, memoryMiB: usualMemoryMiB() });
-  const guard = watchdog(stallMs, (place) => {
-    restoreMachine();
-    throw new Error(`a handler did not return within ${stallMs / 1000}s: ${place}`);
-  });
+  const guard = watchdog(stallMs);
   const abortReason = (steps: number) => spending.exceeded(steps);
   try {
     const driving = { mostSteps: mostEvents, guard, abortReason, isAbandoned };

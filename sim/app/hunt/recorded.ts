@@ -5,18 +5,12 @@ import { runJob } from "../../campaign/jobs/run-job.ts";
 import { repeatableRuns, type Journal } from "../../campaign/journal/journal.ts";
 import { asRecorded } from "../../campaign/search/own.ts";
 import { watchdog } from "../../campaign/workers/watchdog.ts";
-import { restoreMachine } from "../../platform/guard.ts";
 import { isChecksum } from "../../run/lean.ts";
 import type { WrittenFailure } from "./failures.node.ts";
 import type { PlannedHunt } from "./plan.ts";
 
 /** The recorded runs ended, but the protocol's module may have changed since. */
 const HANDLER_TIMEOUT_MS = 60_000;
-
-function abort(whereabouts: string): never {
-  restoreMachine();
-  throw new Error(`a handler did not return: ${whereabouts}`);
-}
 
 function rerun(
   { plan, registry }: PlannedHunt,
@@ -26,7 +20,7 @@ function rerun(
   return runJob(
     plan,
     { index, seed, lean, isAsWritten, ...asRecorded(failure) },
-    { protocols: registry, guard: watchdog(HANDLER_TIMEOUT_MS, abort) },
+    { protocols: registry, guard: watchdog(HANDLER_TIMEOUT_MS) },
   );
 }
 

@@ -86,10 +86,7 @@ type Size = Pick<HuntFailure, "faults" | "operations" | "pinnedFaults">;
 function failureOf({ scenario, registry }: LoadedScenario, { mostEvents, stallMs }: CampaignSettings) {
   const plan: CampaignPlan = { text: scenario.source, file: scenario.file, overrides: [], mostEvents };
   const job = { index: 0, seed: scenario.world.seed };
-  const guard = watchdog(stallMs, (place) => {
-    throw new Error(`a handler did not return: ${place}`);
-  });
-  const outcome = runJob(plan, job, { protocols: registry, guard });
+  const outcome = runJob(plan, job, { protocols: registry, guard: watchdog(stallMs) });
   const { kind, failures, operations, message, diagnostics } = outcome;
   if (diagnostics !== undefined) throw new InputError([...diagnostics]);
   // A shrunk scenario is named after its failure, which need not be the first.

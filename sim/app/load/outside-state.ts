@@ -10,7 +10,6 @@ import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { formatCount, listOf } from "../../explain/index.ts";
 import type { AnyProtocol, Ctx } from "../../protocol.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
-import { restoreMachine } from "../../platform/guard.ts";
 import { textOfObject } from "../../scenario/object.ts";
 import { operationsOf } from "../../scenario/workload/operations.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -68,16 +67,9 @@ function isShared(scenario: Scenario, loadFreshCopy: () => AnyProtocol): boolean
   const differs = (trial: Scenario): boolean =>
     digestOf({ ...trial, protocol: loadFreshCopy() }) !==
     digestOf({ ...trial, protocol: withSeparateModules(loadFreshCopy) });
-  // The watchdog aborts the runs after `MOST_MS`, even inside a handler.
-  const guard = watchdog(MOST_MS, () => {
-    restoreMachine();
-    throw new Error("the trial runs took too long");
-  });
   try {
-    return guard(
-      () => differs(scenario) || differs(underFaults(scenario, loadFreshCopy())),
-      () => "",
-    );
+    // The watchdog aborts the runs after `MOST_MS`, even inside a handler.
+    return watchdog(MOST_MS)(() => differs(scenario) || differs(underFaults(scenario, loadFreshCopy())));
   } catch {
     return false; // The real run will report the error.
   }

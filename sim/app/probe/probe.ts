@@ -12,8 +12,8 @@
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import type { BlindSpot, FieldValues } from "../../explain/remarks/untested-checks.ts";
 import { withoutConsole } from "../../platform/console.ts";
-import { restoreMachine, withoutMachine } from "../../platform/guard.ts";
-import { withTimeLimit } from "../../platform/machine.ts";
+import { withoutMachine } from "../../platform/guard.ts";
+import { watchdog } from "../../campaign/workers/watchdog.ts";
 import type { Invariant } from "../../protocol.ts";
 import { isUsersCheck } from "../../protocol/invariants/check-record.ts";
 import { isAsyncNode } from "../../runtime/async-node.ts";
@@ -45,12 +45,7 @@ export function probedChecks({ protocol, invariants, deployment }: Scenario): In
 /** Runs the user's code without console output. Undefined if it throws, or does not end in time. */
 function tryWithin<Result>(limitMs: number, action: () => Result): Result | undefined {
   try {
-    return withoutConsole(() =>
-      withTimeLimit(limitMs, action, () => {
-        restoreMachine();
-        throw new RangeError("the time limit has passed");
-      }),
-    );
+    return withoutConsole(() => watchdog(limitMs)(action));
   } catch {
     return undefined;
   }

@@ -21,10 +21,9 @@
  * `runScenario` later, in `withFix` (`viz/worker/tasks.ts`).
  */
 import { withOmittedChecks } from "../../campaign/checks/account.ts";
-import { watchdog } from "../../campaign/workers/watchdog.ts";
+import { DEFAULT_HANDLER_LIMIT_MS, watchdog } from "../../campaign/workers/watchdog.ts";
 import { formatCount } from "../../explain/index.ts";
 import { complete } from "../../platform/generators.ts";
-import { restoreMachine } from "../../platform/guard.ts";
 import { drive, driveNow, type Driven, type Driving } from "../../run/drive.ts";
 import type { RunOptions } from "../../run/options.ts";
 import { review, type Run, type RunOutcome } from "../../run/run.ts";
@@ -123,12 +122,5 @@ export function embeddedLimits({ protocol }: Scenario, mostEvents = Infinity): D
   };
 }
 
-const STALL_MS = 30_000;
-
 /** The bundle's loop guards stop most endless loops. This stops the others, such as a runaway regular expression. */
-const asyncNodeGuard = watchdog(STALL_MS, (place) => {
-  restoreMachine();
-  throw new Error(
-    `a node did not return to the event loop within ${STALL_MS / 1000}s: ${place}. Look for an endless loop.`,
-  );
-});
+const asyncNodeGuard = watchdog(DEFAULT_HANDLER_LIMIT_MS);

@@ -14,6 +14,7 @@ import { isAsyncNode } from "../../runtime/async-node.ts";
 import { Dice } from "../../scenario/random/dice.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { inSlices } from "../jobs/slices.ts";
+import { lastHandler } from "../../run/driving/whereabouts.ts";
 import { ifValid } from "../long-faults/scenarios.ts";
 import type { Searched } from "../search/search.ts";
 import { timeAllowanceOf } from "../swarm/allowance.ts";
@@ -93,9 +94,10 @@ class Slice {
       ifValid(() => this.#addCluster());
     }
 
+    const describeHandler = () => `${lastHandler()}, in an aimed walk`;
     let found: AimedSlice["found"];
     while (found === undefined && this.#checks.size > 0 && this.#spent.total < budget) {
-      const candidate = inSlices(this.#nextCandidate(budget), this.#means.guard, () => "in an aimed walk");
+      const candidate = inSlices(this.#nextCandidate(budget), this.#means.guard, describeHandler);
       found = candidate && this.#confirm(candidate.walk, candidate.suspicion);
     }
 

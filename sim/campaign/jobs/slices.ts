@@ -4,7 +4,7 @@ import type { Guard } from "../../run/drive.ts";
 
 const SLICE_MS = 100;
 
-/** The guard's time limit applies between two yields. `whereabouts` gets the last value that was yielded. */
+/** `whereabouts` gets the last value that was yielded. */
 export function inSlices<Progress, Result>(
   search: Generator<Progress, Result>,
   guard: Guard | undefined,

@@ -4,7 +4,7 @@ import { budgetOptions, imageOptions, options } from "../command.ts";
 import { ranWithLargerHeap } from "./heap.ts";
 import { exitCodeOf, exitCodes } from "../exit.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { canMonitor } from "../../platform/monitor.node.ts";
+import { canMonitor } from "../../platform/monitor.ts";
 import { programName } from "../../platform/program.ts";
 import { rerunWordsOf } from "../debug/offer.ts";
 

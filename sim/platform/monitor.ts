@@ -36,24 +36,34 @@ setInterval(() => {
   });
 }, ${TICK_MS});`;
 
-let monitor: { readonly cells: Int32Array; readonly session: Session } | undefined;
+interface Monitor {
+  readonly cells: Int32Array;
+  readonly session: Session;
+  /** Where the inspector evaluates. Under Jest, that is not our `globalThis`. */
+  readonly mainGlobal: object;
+}
+
+let monitor: Monitor | undefined;
 let calls = 0;
 
-function startMonitor(): NonNullable<typeof monitor> {
+function startMonitor(): Monitor {
   const session = new (builtin("inspector").Session)();
   session.connect();
   const cells = new Int32Array(new SharedArrayBuffer(8));
   new (builtin("worker_threads").Worker)(THREAD, { eval: true, workerData: cells, execArgv: [], env: {} }).unref();
-  return { cells, session };
+  return { cells, session, mainGlobal: builtin("vm").runInThisContext("globalThis") };
 }
 
-/** False under a debugger, which may stop at a breakpoint for any length of time, and if the thread cannot start. */
+/**
+ * False under a debugger, which may stop at a breakpoint for any length of time, and if the thread cannot start. It is
+ * also false during a monitored call, because calls cannot be nested.
+ */
 export function canMonitor(): boolean {
   if (!process.features.inspector || !builtin("worker_threads").isMainThread) return false;
   if (builtin("inspector").url() !== undefined) return false;
   try {
     monitor ??= startMonitor();
-    return true;
+    return Atomics.load(monitor.cells, CALL) === 0;
   } catch {
     // Node's permission model denies both threads and the inspector.
     return false;
@@ -62,17 +72,21 @@ export function canMonitor(): boolean {
 
 /**
  * While `act` lasts, `inspect` is called about ten times a second, with the time that it has run. If it returns an
- * error, `act` ends without running its `finally` blocks, and the error is thrown. Calls cannot be nested.
+ * reason, `act` ends without running its `finally` blocks, and `onStop` gets that reason.
  */
-export function monitored<Result>(act: () => Result, inspect: (runningMs: number) => Error | undefined): Result {
+export function monitored<Result, Reason>(
+  act: () => Result,
+  inspect: (runningMs: number) => Reason | undefined,
+  onStop: (reason: Reason) => never,
+): Result {
   monitor ??= startMonitor();
-  const { cells, session } = monitor;
+  const { cells, session, mainGlobal } = monitor;
   calls += 1;
   const callId = calls;
   let end: { value: Result } | { error: unknown } | undefined;
-  let reason: Error | undefined;
+  let reason: Reason | undefined;
 
-  Reflect.set(globalThis, CURRENT, {
+  Reflect.set(mainGlobal, CURRENT, {
     check(call: number, ticks: number): void {
       if (call !== callId || end !== undefined || reason !== undefined) return;
       reason = inspect(ticks * TICK_MS);
@@ -92,8 +106,9 @@ export function monitored<Result>(act: () => Result, inspect: (runningMs: number
 
   session.post("Runtime.evaluate", { expression: `globalThis["${CURRENT}"].act()` });
   Atomics.store(cells, CALL, 0);
-  Reflect.deleteProperty(globalThis, CURRENT);
-  if (reason !== undefined || end === undefined) throw reason ?? new Error("the monitored call did not run");
+  Reflect.deleteProperty(mainGlobal, CURRENT);
+  if (reason !== undefined) return onStop(reason);
+  if (end === undefined) throw new Error("the monitored call did not run");
   if ("error" in end) throw end.error;
   return end.value;
 }
