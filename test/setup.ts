@@ -14,6 +14,9 @@ afterAll(closeWorkersOfPrograms);
 
 fc.configureGlobal({ seed: Number(process.env["SPLITBRAIN_TEST_SEED"] ?? 1) });
 
+// No test may depend on a failure that an earlier one saved. Child processes inherit this.
+process.env["SPLITBRAIN_LAST_FAILURE"] = "0";
+
 // This file runs before every test file, and the hooks are needed once in a process.
 const registered = Symbol.for("splitbrain.test.hooks");
 if (!(registered in globalThis)) register("./typescript-hooks.mjs", import.meta.url);

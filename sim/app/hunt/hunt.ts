@@ -11,6 +11,7 @@ import { resumedHunt, runCampaign, type HuntCampaign } from "./campaign.node.ts"
 import { ShrinkWorkers } from "./executor.ts";
 import { explainAsFound, writeFailure, type FailureSettings, type Shrink, type WrittenFailure } from "./failures.node.ts";
 import { huntJob } from "./job.ts";
+import { withLastFailure } from "./rerun-first.ts";
 import { auditMutants } from "./mutants.ts";
 import type { PlannedHunt } from "./plan.ts";
 import { failsAgain, recordedFailure } from "./recorded.ts";
@@ -33,13 +34,15 @@ export async function hunt(given: PlannedHunt, settings: CampaignSettings, calle
   const release = caller.deferInterrupts();
   const workers = planned.scenario.deployment && new ShrinkWorkers(planned.plan, settings);
   const search = async () => {
-    const campaign = withRemarkFiles(await runCampaign(planned, settings, caller, workers), planned, settings);
+    const { rerunFirst, hooks } = withLastFailure(planned, settings, caller);
+    const searched = await runCampaign(planned, settings, caller, workers, rerunFirst);
+    const campaign = withRemarkFiles(searched, planned, settings);
     refuseWrongInput(campaign);
     const deadlineMs = shrinkDeadline(startMs, settings, planned);
     const runMs = workers ? (campaign.elapsedMs * settings.workers) / Math.max(campaign.report.runs, 1) : 0;
     const searchEndMs = performance.now();
     const { failures, report, isInterrupted } =
-      await writeFailures(campaign, planned, settings, caller, { deadlineMs, runMs }, workers?.get);
+      await writeFailures(campaign, planned, { ...settings, ...hooks }, caller, { deadlineMs, runMs }, workers?.get);
     const elapsedMs = campaign.elapsedMs + performance.now() - searchEndMs;
     return { ...campaign, report, ended: isInterrupted ? "interrupted" : campaign.ended, elapsedMs, failures };
   };
@@ -137,9 +140,12 @@ export async function writeFailures({ report, ended, hasForeignRuns }: HuntCampa
     for (const failure of queue) {
       time.startFailure();
       const own = { ...planned, plan: planFor(planned.plan, failure.job) };
-      const staysWhole = failure.job.isAsWritten === true && needsWholeScenario(planned.plan, failure);
+      const knownShrunk = settings.knownShrunk?.();
+      const staysWhole = knownShrunk !== undefined ||
+        (failure.job.isAsWritten === true && needsWholeScenario(planned.plan, failure));
+      const keep: Shrink = knownShrunk === undefined ? keepWhole : async () => ({ text: knownShrunk });
       const written = hasForeignRuns === true && !failsAgain(planned, failure) ? recordedFailure(failure)
-        : await writeFailure(failure, own, { ...writing, staysWhole }, staysWhole ? keepWhole : shrink,
+        : await writeFailure(failure, own, { ...writing, staysWhole }, staysWhole ? keep : shrink,
           warnings.has(failure) ? advisoryFile(planned, failure) : undefined);
       results.set(failure, written.unconfirmed ? { ...written, details: early.get(failure) } : written);
     }

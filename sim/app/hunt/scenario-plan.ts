@@ -46,6 +46,8 @@ export interface PlannedHunt {
   readonly fix?: Scenario | undefined;
   /** For the names of files. */
   readonly slug: string;
+  /** Set in a hunt of a protocol, unless the user chose its first seed. */
+  readonly rerunsLastFailure?: boolean;
 }
 
 export interface HuntTarget extends LoadOptions {

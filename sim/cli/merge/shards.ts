@@ -54,7 +54,7 @@ function journalsAt(path: string): string[] {
   const stat = statSync(path, { throwIfNoEntry: false });
   if (stat === undefined) throw new UsageError(`journal ${path} does not exist`, "A hunt or sweep writes its journal to .splitbrain/ or to the folder given with --out.");
   // `merge .splitbrain/*` also names what a hunt writes beside its journal.
-  if (!stat.isDirectory()) return /\.hunt\.html$|(^|\/)\.(gitignore|splitbrain-files)$/.test(path) ? [] : [path];
+  if (!stat.isDirectory()) return /\.hunt\.html$|(^|\/)\.(gitignore|splitbrain-[\w-]+)$/.test(path) ? [] : [path];
   const journals = readNames(path).filter((name) => JOURNAL.test(name)).map((name) => join(path, name)).sort();
   const shards = journals.filter((name) => SHARD.test(name));
   if (shards.length > 0) return shards;
