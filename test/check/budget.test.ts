@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { check, type HistoryEvent, isolationLevels, levels, type Operation } from "../../sim/check/index.ts";
+import { plainModel } from "../../sim/check/models/plain.ts";
 import { registerHistory } from "./histories.ts";
 import { histories } from "./isolation/histories.ts";
 import { historyOf, objects } from "./objects.ts";
@@ -30,4 +31,37 @@ test.each(["queue", "set", "log", "multi-register"] as const)("a budget that end
 
 test.each(["rw-register", "list-append"] as const)("a budget that ends is never a verdict: %s at all levels, 60 histories", (model) => {
   fc.assert(fc.property(histories(model, 10), (history) => Object.keys(isolationLevels).forEach((level) => agrees(history, model, level, new Map()))), { numRuns: sampled(15, 3000) });
+});
+
+/** Concurrent adds of one element each, and then a read that has none. The search tries every order of them. */
+function lostAdds(elementLength: number): HistoryEvent[] {
+  const elements = Array.from({ length: 30 }, (_, at) => String(at).padStart(elementLength, "x"));
+  const eventOf = (type: "invoke" | "ok", f: string, process: number, value: unknown, time: number): HistoryEvent =>
+    ({ process, client: `c${process}`, type, f, key: "k", value, time });
+  const adds = (type: "invoke" | "ok", time: number) =>
+    elements.map((element, process) => eventOf(type, "add", process, element, time));
+  const read = [eventOf("invoke", "read", 99, null, 3), eventOf("ok", "read", 99, [], 4)];
+  return [...adds("invoke", 1), ...adds("ok", 2), ...read];
+}
+
+test("a budget buys fewer transitions of a large state than of a small one", () => {
+  const transitionsWith = (elementLength: number): number => {
+    let transitions = 0;
+    const model = plainModel<string[]>({
+      name: "growing set",
+      summary: "a set without a fast check",
+      initial: [],
+      changes: {
+        add(elements, { input }) {
+          transitions += 1;
+          return [...elements, String(input)].sort();
+        },
+      },
+      looks: { read: (elements) => elements.length === 0 },
+    });
+    expect(check(lostAdds(elementLength), { model, budget: 500 }).verdict).toBe("unknown");
+    return transitions;
+  };
+  // The states' texts are about twenty times as long.
+  expect(transitionsWith(100)).toBeLessThan(transitionsWith(2) / 5);
 });

@@ -28,6 +28,12 @@ import { atReplica, atReplicaOrInSession, BY_VISIBILITY } from "./visibility.ts"
 const CAUSAL = "eventual(causal)";
 const REAL_TIME = "eventual(realTime)";
 
+/**
+ * Step 2 decides most collections without a search, and searches the remaining keys again with the whole budget. For
+ * them, step 1 only looks for a witness, which a replicated set often lacks.
+ */
+const WITNESS_BUDGET = 2_000;
+
 /** The operations on one key. */
 interface KeyHistory {
   readonly operations: readonly Operation[];
@@ -50,7 +56,8 @@ export function eventual(level: string, operations: readonly Operation[], model:
   const isUpdate = changesOf(operations, model);
   const check = { level, model, budget, words: new Words(operations) };
 
-  const searched = linearizable(settled, model, budget);
+  const hasRules = model.collection !== undefined && level !== REAL_TIME;
+  const searched = linearizable(settled, model, hasRules ? Math.min(budget, WITNESS_BUDGET) : budget);
   const revised = revise(searched, () => splitByKey(operations, model, isUpdate), check);
   const verdict = { ...revised, consistency: level, operations: operations.length };
   if (verdict.verdict !== "pass") return verdict;

@@ -11,6 +11,9 @@ export interface Reached {
   readonly list: readonly number[];
 }
 
+/** A transition that is not in the cache costs this much work, and more for each character of its state's text. */
+const UNCACHED_WORK = { fixed: 64, perCharacter: 4 };
+
 export class Machine {
   /** By position in the part: the number of the operation's act, -1 where it may be left out. */
   readonly actOf: Int32Array;
@@ -26,11 +29,15 @@ export class Machine {
   readonly initial: number;
   /** What the tables hold, roughly. */
   bytes = 0;
+  /** The cost of all transitions so far. One from the cache costs 1. */
+  work = 0;
 
   readonly #specification: Specification<unknown, unknown>;
   readonly #acts: unknown[] = [];
   readonly #needs = new Map<string, number>();
   readonly #states: unknown[] = [];
+  /** By state: the length of its text. */
+  readonly #sizes: number[] = [];
   readonly #stateOf = new Map<string, number>();
   readonly #reached: (Reached | undefined)[] = [];
   /** The cache of transitions: state, act and next state in a row. A later transition takes an earlier one's place. */
@@ -55,6 +62,7 @@ export class Machine {
 
   /** The state after an act, {@link IMPOSSIBLE} where it cannot happen. */
   step(state: number, act: number): number {
+    this.work += 1;
     const cache = this.#cache;
     const mixed = Math.imul(state, 0x9e3779b1) ^ Math.imul(act, 0x85ebca6b);
     const slot = 3 * ((mixed ^ (mixed >>> 15)) & this.#mask);
@@ -66,6 +74,7 @@ export class Machine {
 
   /** Apart from what is asked over and over, so that the engine compiles that well. */
   #stepAnew(state: number, act: number): number {
+    this.work += UNCACHED_WORK.fixed + UNCACHED_WORK.perCharacter * this.#sizes[state]!;
     const after = this.#specification.step(this.#states[state], this.#acts[act]);
     return after === undefined ? IMPOSSIBLE : this.#number(after);
   }
@@ -116,6 +125,7 @@ export class Machine {
     if (number === undefined) {
       number = this.#states.push(state) - 1;
       this.#stateOf.set(text, number);
+      this.#sizes.push(text.length);
       this.bytes += 2 * text.length + 64;
     }
     return number;

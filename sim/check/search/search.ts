@@ -23,7 +23,7 @@ export type SearchOutcome = "pass" | "fail" | "more";
 
 /** A search that can be gone on with. */
 export interface Searching {
-  /** Configurations explored. */
+  /** Configurations explored. A costly one counts as several, so that a budget also limits time. */
   readonly explored: number;
   /** Memory held, in bytes, roughly. */
   readonly bytes: number;
@@ -34,6 +34,8 @@ export interface Searching {
 }
 
 const NO_STATE = -1;
+/** Most configurations need far less of the machine's work. One of a large set with many candidates needs far more. */
+const WORK_PER_CONFIGURATION = 4_000;
 
 /** A configuration on the path from the start. Its moves are in a list that all configurations of the path share. */
 interface Frame extends Marks {
@@ -45,7 +47,7 @@ interface Frame extends Marks {
 }
 
 export class Search implements Searching {
-  explored = 0;
+  #configurations = 0;
 
   readonly #lineUp: LineUp;
   readonly #machine: Machine;
@@ -72,6 +74,10 @@ export class Search implements Searching {
     this.#isUnseen = new Uint8Array(this.#lineUp.operations.length);
     this.#firstOfAct = new Int32Array(this.#machine.acts);
     this.#stampOfAct = new Int32Array(this.#machine.acts);
+  }
+
+  get explored(): number {
+    return Math.max(this.#configurations, Math.floor(this.#machine.work / WORK_PER_CONFIGURATION));
   }
 
   get bytes(): number {
@@ -132,7 +138,7 @@ export class Search implements Searching {
     if (this.#progress.needs.hopeless(this.#state)) return "dropped";
     const [done, used] = this.#progress.configuration(this.#state, before);
     if (!this.#visited.add(done, used)) return "dropped";
-    this.explored++;
+    this.#configurations++;
     this.#push(before);
     return "frame";
   }
