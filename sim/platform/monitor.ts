@@ -5,7 +5,6 @@
  * A thread counts ticks while one call lasts. After each, it interrupts the main thread through the inspector, which
  * opens no port. The call runs inside `Runtime.evaluate`, where the unwinding of a termination stops.
  */
-import type { Session } from "node:inspector";
 import { builtin } from "./machine.ts";
 
 const TICK_MS = 100;
@@ -36,9 +35,11 @@ setInterval(() => {
   });
 }, ${TICK_MS});`;
 
+const newSession = () => new (builtin("inspector").Session)();
+
 interface Monitor {
   readonly cells: Int32Array;
-  readonly session: Session;
+  readonly session: ReturnType<typeof newSession>;
   /** Where the inspector evaluates. Under Jest, that is not our `globalThis`. */
   readonly mainGlobal: object;
 }
@@ -47,7 +48,7 @@ let monitor: Monitor | undefined;
 let calls = 0;
 
 function startMonitor(): Monitor {
-  const session = new (builtin("inspector").Session)();
+  const session = newSession();
   session.connect();
   const cells = new Int32Array(new SharedArrayBuffer(8));
   new (builtin("worker_threads").Worker)(THREAD, { eval: true, workerData: cells, execArgv: [], env: {} }).unref();

@@ -48,7 +48,9 @@ async function failedOnce(first = storeWith(false)) {
   const out = emptyFolder();
   const attempt = async (protocol: ReturnType<typeof storeWith>, options: object = {}) => {
     vi.mocked(console.warn).mockClear();
-    const ended = await assertProperty(protocol, { out, search: "basic", runs: 30, ...options }).catch((error) => error);
+    const ended = await assertProperty(protocol, { out, search: "basic", runs: 30, ...options }).catch(
+      (error) => error,
+    );
     const warnings: string[] = vi.mocked(console.warn).mock.calls.flat();
     const notes = warnings.filter((text) => text.includes("last saved failure"));
     return { message: String(ended.message ?? ""), runs: ended.runs, notes };

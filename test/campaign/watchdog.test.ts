@@ -17,7 +17,7 @@ function compute(cpuMs: number): void {
 
 /** Runs one node whose timer `tick` fires so many times. */
 function runTicks(ticks: number, onTick: () => void, driving: Driving): boolean {
-  const protocol = defineProtocol<{ ticks: number }>({
+  const protocol = defineProtocol<{ ticks: number }, never, "tick">({
     name: "ticking",
     boot: () => ({ ticks: 0 }),
     onStart: (_, ctx) => ctx.setTimer("tick", 1_000),

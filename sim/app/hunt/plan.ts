@@ -34,7 +34,11 @@ export type { HuntTarget, PlannedHunt };
 /** Throws an InputError for an invalid scenario, and a UsageError if it is missing or has no room for random faults. */
 export async function planHunt(name: string, target: HuntTarget, find = findScenario): Promise<PlannedHunt> {
   expectShortRuns();
-  if (namesProtocol(name) || target.vary === true) return planSwarm(name, target, find);
+  if (namesProtocol(name)) {
+    const hasSeed = target.seed !== undefined || target.overrides.some(({ path }) => path === "seed");
+    return { ...(await planSwarm(name, target, find)), rerunsLastFailure: !hasSeed };
+  }
+  if (target.vary === true) return planSwarm(name, target, find);
   if (target.defaultOptions === true) {
     throw new UsageError(
       "--default-options needs a protocol, or a scenario and --vary",

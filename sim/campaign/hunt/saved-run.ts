@@ -7,6 +7,7 @@
  * in `swarm.actions`, of which only the name is compared.
  */
 import type { AnyProtocol } from "../../protocol.ts";
+import { declaredToHunts } from "../../scenario/contract/assumptions.ts";
 import { toleranceOf, toleratesBrokenLinks } from "../../scenario/contract/sufficiency.ts";
 import { turnsOffGuarantees } from "../../scenario/protocol/added-guarantees.ts";
 import { anyPlanOf } from "../checks/generated.ts";
@@ -47,7 +48,9 @@ export function textForToday(saved: SavedRun, hunted: HuntedProtocol): string | 
   const kept = Object.entries(data.expect ?? {}).filter(([name]) => isStated(name) || isUnchanged(name));
 
   // The run has no time for another deadline, so it takes only the new guarantees that hold in any run.
-  const safety = turnsOffGuarantees(stated) ? {} : planChecks({ purpose: "walk", protocol, data, settles: false }).expect;
+  const safety = turnsOffGuarantees(stated)
+    ? {}
+    : planChecks({ purpose: "walk", protocol, data, settles: false }).expect;
   const added = Object.entries(safety).filter(([name]) => !isStated(name) && !isUnchanged(name));
   return writeData({ ...data, expect: Object.fromEntries([...kept, ...added]) });
 }
@@ -56,12 +59,10 @@ function declarationsFor(data: SwarmData, { protocol, profile }: HuntedProtocol)
   const run = runOf(protocol, data);
   const declarations = [
     boundingOptions(protocol, data),
-    protocol.swarm,
-    Object.keys(protocol.swarm?.actions ?? {}),
+    declaredToHunts(protocol),
     anyPlanOf(protocol, run),
     toleranceOf(protocol, run),
     toleratesBrokenLinks(protocol, run),
-    protocol.copes,
     protocol.client,
     // Timeouts that are constants in the source set the lengths of faults and quiet periods too.
     [profile.leastNodes, profile.timeoutMs, profile.periodsMs],

@@ -31,6 +31,9 @@ export const survivesDiskLoss = (protocol: Declaring): boolean =>
 /** As they are written, such as `{ clockError: "20ms", outage: "28s" }`. */
 export const declaredBounds = ({ swarm }: Declaring) => swarm?.assumes;
 
+/** What a protocol declares to a hunt, for comparing it with an earlier version. JSON would omit the actions' names. */
+export const declaredToHunts = ({ swarm, copes }: AnyProtocol) => [swarm, Object.keys(swarm?.actions ?? {}), copes];
+
 /** Each is Infinity unless it is declared. */
 export interface AssumedBounds {
   /** How far a clock may be from the true time, in either direction. */
