@@ -9,11 +9,12 @@
  * with parts (sub-protocols) can also query one with `ctx.ask`, or pass a client's request to one with `ctx.forward`.
  */
 import type { AnyProtocol, Recovery, Reply, Request } from "../protocol.ts";
-import { hasHandler, recoveryOf } from "../protocol/parts.ts";
+import { hasHandler, insideOf, recoveryOf } from "../protocol/parts.ts";
 import { Actor, placeOf, type Acting, type Environment } from "./actor.ts";
 import type { Body, Envelope } from "./body.ts";
 import { Composite } from "./composite.ts";
 import type { Asked, Effect, Origin } from "./context.ts";
+import { costs } from "./cost-meter.ts";
 import { Durability, type Device, type Outgoing } from "./durability/durability.ts";
 import { atOnce, isForbidden } from "./forbidden.ts";
 import { originAt, type Host, type Input } from "./host.ts";
@@ -197,7 +198,9 @@ export class Runtime {
 
     actor.begin();
     try {
+      costs.meter?.start();
       atOnce(dispatch(actor, input)); // Throws if the handler returns a promise.
+      costs.meter?.stop("handlers", partOf(input, this.#protocol));
     } catch (error) {
       if (isForbidden(error)) throw error.in(handlerOf(input));
       actor.take(); // Discards its effects.
@@ -270,6 +273,12 @@ export class Runtime {
     if (this.#protocol.parts !== undefined) return new Composite(environment, this.#protocol, this.#version);
     return new Actor(environment, this.#protocol, this.#version, placeOf(environment));
   }
+}
+
+/** The part that an input is for. Empty if it is for the protocol itself. */
+function partOf(input: Input, { parts }: AnyProtocol): string {
+  const name = "name" in input ? input.name : "";
+  return insideOf(parts, input.type === "request" ? input.request.f : name)?.part ?? "";
 }
 
 function dispatch(actor: Acting, input: Input): unknown {

@@ -47,7 +47,7 @@ export const huntCommand: Command = {
     reporter: { ...text, choices: reporters, describe: "Output format", defaultDescription: "text" },
     out: options.out,
     json: { ...options.json, describe: "Print the result as JSON; same as --reporter json" },
-    verbose: { type: "boolean", describe: "Also print the coverage: injected faults, protocol events, and handlers that never ran" },
+    verbose: { type: "boolean", describe: "Also print the coverage, and the share of time of each invariant, checker and part" },
     "show-secrets": options.showSecrets,
     quiet: { ...options.quiet, describe: "Print only the summary line" },
   },

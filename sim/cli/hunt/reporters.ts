@@ -1,5 +1,6 @@
 /** Where a hunt's result goes: to a person, a script, or a service that runs it. */
 import { appendFileSync } from "node:fs";
+import type { HuntCosts } from "../../app/hunt/costs.ts";
 import type { HuntSettings } from "./options.ts";
 import { formatGithub, githubSummary } from "./github.ts";
 import { formatJunit } from "./junit.ts";
@@ -13,6 +14,7 @@ export function report(
   result: HuntResult,
   { reporter, quiet, verbose, set }: Pick<HuntSettings, "reporter" | "quiet" | "verbose" | "set">,
   terminal: Terminal,
+  costs?: HuntCosts,
 ): void {
   const style = { paint: terminal.paint, columns: terminal.columns, program: programName() };
   switch (reporter) {
@@ -27,7 +29,7 @@ export function report(
       return terminal.print(summaryLine(result));
     case "text":
       if (!quiet && result.files.page !== undefined) terminal.say(`Wrote the hunt's page to ${result.files.page}`);
-      return terminal.print(quiet ? summaryLine(result) : formatHunt(result, style, verbose, set));
+      return terminal.print(quiet ? summaryLine(result) : formatHunt(result, style, verbose, set, costs));
   }
 }
 

@@ -1,6 +1,7 @@
 /** Runs `hunt` and `shrink` on a scenario: reads their flags, prints their reports, and returns their exit codes. */
 import { planResumable } from "../../app/load/resumed-source.node.ts";
 import { whileWorkersLoad } from "../../app/host.node.ts";
+import { measureCosts } from "../../app/hunt/costs.ts";
 import { hunt } from "../../app/hunt/hunt.ts";
 import { planHunt } from "../../app/hunt/plan.ts";
 import { loadScenario } from "../../app/load/load-scenario.node.ts";
@@ -47,11 +48,14 @@ export async function huntScenario(
 ): Promise<number> {
   const startMs = performance.now();
   const target = targetOf(args, settings);
-  const plan = () => planResumable(name, settings, (find) => planHunt(name, target, find));
-  const result = await whileWorkersLoad(settings, async () =>
-    hunt(await plan(), { ...settings, startMs }, callerOf(terminal, settings.quiet)),
-  );
-  report(withPage(result, settings), settings, terminal);
+  const { planned, result } = await whileWorkersLoad(settings, async () => {
+    const planned = await planResumable(name, settings, (find) => planHunt(name, target, find));
+    return { planned, result: await hunt(planned, { ...settings, startMs }, callerOf(terminal, settings.quiet)) };
+  });
+
+  const showsCosts = settings.verbose && settings.reporter === "text" && !settings.quiet;
+  const costs = showsCosts ? measureCosts(planned, result, settings.stallMs) : undefined;
+  report(withPage(result, settings), settings, terminal, costs);
   return huntExitCode(result);
 }
 

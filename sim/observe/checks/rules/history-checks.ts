@@ -3,6 +3,7 @@ import { HistoryError, type HistoryEvent, type Operation } from "../../../check/
 import { check } from "../../../check/index.ts";
 import { writesLost, type Ending } from "../../../check/lost.ts";
 import type { Verdict } from "../../../check/verdict.ts";
+import { costs } from "../../../runtime/cost-meter.ts";
 import { thrownInWords } from "../../../runtime/thrown.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import type { World } from "../../../world/world.ts";
@@ -19,7 +20,10 @@ export function checkHistory(
   options: Parameters<typeof check>[1] & { readonly consistency: string },
 ): Verdict {
   try {
-    return check(history, { ...options, ...(model !== undefined && { model }) });
+    costs.meter?.start();
+    const verdict = check(history, { ...options, ...(model !== undefined && { model }) });
+    costs.meter?.stop("checker", options.consistency);
+    return verdict;
   } catch (error) {
     if (!(error instanceof HistoryError) && typeof model !== "object") throw error;
     const name = typeof model === "object" ? model.name : (model ?? "");
