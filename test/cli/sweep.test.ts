@@ -156,6 +156,7 @@ describe("splitbrain sweep", () => {
     const { code, stdout, stderr } = await held.signal("SIGINT");
     expect({ code, stderr }).toEqual({ code: 130, stderr: "" });
     const result = JSON.parse(stdout) as SweepJson;
+    expect(result.verdict).toBe("unknown");
     expect([result.interrupted, result.runs > 5, existsSync(join(cwd, result.files.page as string))]).toEqual([true, true, true]);
   });
 

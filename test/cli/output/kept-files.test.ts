@@ -70,6 +70,14 @@ test.each([
   expect([code, stdout.includes("PASS"), stderr]).toEqual([2, false, expect.stringContaining("checks “no term”")]);
 });
 
+test("the original of a kept failure requires the invariant too", async () => {
+  const shrunk = `${FAILURE}invariants: ./mine.ts`;
+  const original = shrunk.replace(/^name: .*\n/, "");
+  const cwd = create({ "s.failure.yaml": shrunk, "s.original.yaml": original, "mine.ts": moduleWith("no term") });
+  await splitbrain(["keep", "s.failure.yaml", "--out", "kept"], { cwd });
+  expect(textsIn(join(cwd, "kept"), "s.original")).toEqual([expect.stringMatching(/requiredInvariants:\s.*no term/s)]);
+});
+
 test("a file that cannot run hides no other", async () => {
   const stale =
     "protocol: lww-register\nduration: 2s\nworkload: { rate: 50/s, keys: 1 }\nexpect: { linearizable: true }";
