@@ -7,7 +7,6 @@
  *
  * A long wait is only a suspect, because its client may have been idle. A copy of the run decides it (insisting.ts).
  */
-import type { Value } from "../protocol.ts";
 import type { TraceEvent } from "../trace/event.ts";
 
 /** The widest first. A "key" is one kind of operation on one key, and a "copy" is that at one node. */
@@ -19,7 +18,7 @@ export interface Attempt {
   readonly client: number;
   readonly f: string;
   readonly key: string;
-  readonly value: Value;
+  readonly value: unknown;
   /** Its invocation. */
   readonly event: number;
   readonly startNs: number;
@@ -86,7 +85,7 @@ export class Waits {
   }
 
   invoke({ node: client, name: f, key, data, id, time, operation }: TraceEvent): void {
-    const attempt = { client, f, key, value: data as Value, event: id, startNs: time, endNs: Infinity };
+    const attempt = { client, f, key, value: data, event: id, startNs: time, endNs: Infinity };
     this.#pending.set(operation, attempt);
     this.#join("client", client, attempt);
     this.#join("kind", f, attempt);

@@ -278,6 +278,12 @@ export function rerun<Seen>(
   });
 }
 
+/** The same run from its start, without observers or invariants, for a copy of its world at an earlier moment. */
+export function bareRun({ scenario, options: { purpose, strict = true } }: Run): Run {
+  const observe = () => ({ worldOptions: { watches: false, invariants: false } });
+  return new Run(scenario, [{ observe, purposes: [purpose] }], { purpose, strict });
+}
+
 /** Like `Run.finish`, with the steps that need other runs: the baseline of alerts, then controls, then causes. */
 export function review(run: Run): RunOutcome {
   const { observers } = run;

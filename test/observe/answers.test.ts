@@ -60,6 +60,17 @@ describe("a run in which nobody was served", () => {
       "is not answered once, where only invariants are expected",
       () => undefined,
       { workload: { script: [{ at: "0s", client: "c1", read: "x" }] }, expect: { invariants: true } },
+      ["unknown", "invariants pass", "answers unknown"],
+    ],
+    [
+      "is not answered once, in a saved failure with a fault",
+      () => undefined,
+      {
+        workload: { script: [{ at: "0s", client: "c1", read: "x" }] },
+        faults: [{ at: "0s", for: "500ms", pause: "n1" }],
+        expect: { invariants: true },
+        writtenBy: "0.20.0",
+      },
       ["pass", "invariants pass"],
     ],
     [

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test, vi } from "vitest";
 import { assertProperty, defineProtocol, ms, run, seconds } from "../../sim/index.ts";
+import { HOLDS } from "../checks.ts";
 import { folderWith } from "../cli/hunting.ts";
 
 vi.spyOn(console, "warn").mockImplementation(() => undefined);
@@ -175,4 +176,31 @@ test("a property saves the healing and the retries in its failure's file", async
   const [path] = /\S+\.failure\.yaml/.exec(message)!;
 
   expect(readFileSync(path, "utf8")).toMatch(/heal: network[^]*insist:|insist:[^]*heal: network/);
+});
+
+test("a hunt is unknown if one kind of operation completes in none of its runs", async () => {
+  const protocol = store(({ f }) => f === "write", { promises: {}, invariants: [HOLDS] });
+  const options = { out: folderWith({}), runs: 5, search: "basic" } as const;
+  await expect(assertProperty(protocol, options)).rejects.toThrow(/no `write` completed, in \d+ attempts/i);
+});
+
+test("added final reads find a lost job although they would overload the CPU", () => {
+  const protocol = store(() => false, {
+    model: "bag",
+    promises: { delivered: true },
+    boot: () => ({ jobs: [] }),
+    onRequest: {
+      enqueue(state: any, request: any, ctx: any) {
+        if (request.value !== 3) state.jobs = [...state.jobs, request.value];
+        ctx.reply(request, { type: "ok" });
+      },
+      dequeue(state: any, request: any, ctx: any) {
+        ctx.reply(request, { type: "ok", value: state.jobs[0] ?? null });
+        state.jobs = state.jobs.slice(1);
+      },
+    },
+  });
+  const workload = { rate: "2/s", keys: 1, retry: false };
+  const result = runOf(protocol, { nodes: 1, cpu: { perMessage: "150ms" }, workload });
+  expect(outcomeOf("delivered", result)).toBe("fail");
 });

@@ -17,7 +17,7 @@ import type { Viewer } from "../viewer.ts";
 import { partsOf } from "./address.ts";
 import { Bar } from "./bar.ts";
 import type { Compared } from "./data.ts";
-import { figureDifferences } from "./figureDifferences.ts";
+import { figureDifferences } from "../../sim/explain/figure/added-fault.ts";
 import { figuresPanel } from "./figures.ts";
 import { Merged } from "./merged.ts";
 import { comparedFigures, type ComparedFigures } from "./originalPeriod.ts";

@@ -4,7 +4,7 @@ import { Tally } from "../../../sim/campaign/hunt/tally.ts";
 import { runJob, scenarioOf } from "../../../sim/campaign/jobs/run-job.ts";
 import { swarmProblem } from "../../../sim/campaign/swarm/declaration.ts";
 import { swarmPlan } from "../../../sim/campaign/swarm/plan.ts";
-import { defineProtocol, type AnyProtocol, type Swarm } from "../../../sim/protocol.ts";
+import { defineProtocol, seconds, type AnyProtocol, type Swarm } from "../../../sim/protocol.ts";
 import { brokenLinksClaim, withBrokenLinks } from "../../../sim/protocol/variants/claims.ts";
 import { loadFor } from "../../../sim/scenario/load.ts";
 import { run } from "../../runs.ts";
@@ -15,9 +15,11 @@ const options = { preVote: true, checkQuorum: true };
 /** n4 has no link that works in both directions, and uses one whichever node leads. */
 const hub = [{ at: "1s", crash: "n5" }, cut("n4", ["n1", "n3"]), cut("n2", "n4")];
 
-/** Whether `progress` is held against the protocol when it never serves a request. */
+/** Whether `progress` is held against the protocol when it serves requests only after the run, in a healed copy. */
 function needsProgress(protocol: AnyProtocol, data: object): boolean {
-  const mute = { ...protocol, onRequest: { read() {}, write() {} } };
+  const late = (f: string) => (state: unknown, request: any, ctx: any) =>
+    ctx.now > seconds(8) ? protocol.onRequest[f]!(state, request, ctx) : undefined;
+  const mute = { ...protocol, onRequest: { read: late("read"), write: late("write") } };
   // The claim is not inherited, so it is made again for the mute form.
   const claim = brokenLinksClaim(protocol);
   const tested = claim === undefined ? mute : withBrokenLinks(mute, claim);

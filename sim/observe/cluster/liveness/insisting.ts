@@ -12,8 +12,8 @@ import {
   type Suspect,
 } from "../../../check/progress-suspects.ts";
 import type { Attempt } from "../../../check/progress-waits.ts";
-import type { AnyProtocol } from "../../../protocol.ts";
-import { Run } from "../../../run/run.ts";
+import type { AnyProtocol, Value } from "../../../protocol.ts";
+import { bareRun, type Run } from "../../../run/run.ts";
 import { ownOperationsOf } from "../../../runtime/program.ts";
 import type { TraceEvent } from "../../../trace/event.ts";
 import type { Insistence } from "../../../world/config.ts";
@@ -93,15 +93,9 @@ export function* searchCopies(run: Run, suspects: readonly Suspect[]): Sliced<St
   return { ...searchHistory([...undecided]), served };
 }
 
-/** The same run from its start, without observers or invariants. */
-function bareRun({ scenario, options: { purpose, strict } }: Run): Run {
-  const observe = () => ({ worldOptions: { watches: false, invariants: false } });
-  return new Run(scenario, [{ observe, purposes: [purpose] }], { purpose, strict: strict ?? true });
-}
-
 /** The client stays with the attempt's node, unless a redirect or one of its own retries takes it elsewhere. */
 export function operationToRepeat({ nodes }: World, { period }: Suspect, { client, f, key, value, node }: Attempt) {
-  return { client: client - nodes.length, f, key, value, to: period.servesEveryKey ? node : undefined };
+  return { client: client - nodes.length, f, key, value: value as Value, to: period.servesEveryKey ? node : undefined };
 }
 
 /** Runs a copy of `start`, with its workload and its active faults, until one of the repeated operations completes. */

@@ -1,9 +1,9 @@
 /** What the second run's figure gained and paid, compared with the first's. */
-import type { RunFigure } from "../../sim/explain/figure/model.ts";
-import { differencesOf, type Difference } from "../../sim/explain/figure/sentences.ts";
-import { outageText } from "../../sim/explain/outages.ts";
-import { lengthOf, overlapOf } from "../../sim/metrics/outages/outage.ts";
-import { compareFigures, inOneRun } from "../../sim/record/difference.ts";
+import type { RunFigure } from "./model.ts";
+import { differencesOf, type Difference } from "./sentences.ts";
+import { outageText } from "../outages.ts";
+import { lengthOf, overlapOf } from "../../metrics/outages/outage.ts";
+import { compareFigures, inOneRun } from "../../record/difference.ts";
 
 /** `addsFault`: the second run is the first with one more fault. */
 export function figureDifferences(before: RunFigure, after: RunFigure, addsFault: boolean): Difference[] {
