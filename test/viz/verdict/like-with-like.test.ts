@@ -6,7 +6,7 @@ import { leadSentence } from "../../../sim/explain/figure/sentences.ts";
 import { expectationsOf } from "../../../sim/run/lean.ts";
 import { bundledScenarios } from "../../../sim/scenario/bundled.ts";
 import { effectOf } from "../../../viz/compare/effect.ts";
-import { figureDifferences } from "../../../viz/compare/figureDifferences.ts";
+import { figureDifferences } from "../../../sim/explain/figure/added-fault.ts";
 import { comparedFigures } from "../../../viz/compare/originalPeriod.ts";
 import { Session } from "../../../viz/model/navigation/session.ts";
 import { otherOption, troublesOfNode } from "../../../viz/model/navigation/whatIf.ts";
