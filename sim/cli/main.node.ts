@@ -1,4 +1,3 @@
-#!/usr/bin/env node
 /** The program `splitbrain`: finds the command, runs it, and turns whatever goes wrong into a message and an exit code. */
 import { VERSION } from "../version.ts";
 import { exitCodes, UsageError } from "./exit.ts";

@@ -3,6 +3,8 @@
  * than most of what it is asked, and here it is loaded once.
  */
 import { Console } from "node:console";
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { transform, transformSync } from "esbuild";
 import type { Outcome } from "./cli.ts";
@@ -40,11 +42,17 @@ async function runAlone(args: readonly string[], { program, cwd, env, onOutput }
     runs += 1;
     await shareWorkers(program, args);
     // What an entry imports is loaded once; the entry itself runs anew under each address.
-    await import(/* @vite-ignore */ `${pathToFileURL(program).href}?run=${runs}`);
+    await import(/* @vite-ignore */ `${pathToFileURL(entryOf(program)).href}?run=${runs}`);
     return { code: Number(process.exitCode ?? 0), ...said };
   } finally {
     for (const undo of restore.reverse()) undo();
   }
+}
+
+/** `cli.js` would load a second copy of the program, from the code cache. Releases before 0.20 have no other entry. */
+function entryOf(program: string): string {
+  const main = join(dirname(program), "main.js");
+  return existsSync(main) ? main : program;
 }
 
 type Undo = () => void;

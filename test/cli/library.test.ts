@@ -95,7 +95,7 @@ describe("the library", () => {
 
   it("alone loads fast-check: no command does, and no protocol's module that a command runs", () => {
     const dist = join(root, ".dist");
-    const built = ["cli.js", "index.js", "worker.js", ...readdirSync(join(dist, "chunks")).map((name) => `chunks/${name}`)];
+    const built = ["cli.js", "main.js", "index.js", "worker.js", ...readdirSync(join(dist, "chunks")).map((name) => `chunks/${name}`)];
     // One holds the text of a test that does.
     const code = (name: string): string => readFileSync(join(dist, name), "utf8").replace(/protocolTestTemplate ?= ?`(\\.|[^`\\])*`/, "");
     const holders = built.filter((name) => /(^|;)import\b[^;`]*from ?"fast-check";/m.test(code(name)));

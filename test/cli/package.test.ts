@@ -54,7 +54,7 @@ describe("the package that npm pack makes, installed in an empty folder", () => 
 
   it("holds what is shipped and nothing else", () => {
     expect(readdirSync(installed).sort()).toEqual(expect.arrayContaining([".dist", "CHANGELOG.md", "LICENSE", "package.json", "scenarios"]));
-    expect(readdirSync(join(installed, ".dist")).sort()).toEqual(["THIRD-PARTY-NOTICES", "assert.js", "catalogue.json.gz", "chunks", "cli.js", "history.html", "index.js", "mutation-worker.js", "node-environment.js", "real-node.js", "schema", "sweep.html", "types", "unpack-image.js", "vendor", "viewer", "worker.js"]);
+    expect(readdirSync(join(installed, ".dist")).sort()).toEqual(["THIRD-PARTY-NOTICES", "assert.js", "catalogue.json.gz", "chunks", "cli.js", "history.html", "index.js", "main.js", "mutation-worker.js", "node-environment.js", "real-node.js", "schema", "sweep.html", "types", "unpack-image.js", "vendor", "viewer", "worker.js"]);
     expect(existsSync(join(installed, ".ci"))).toBe(false);
     // Of the sources there are the protocols, to learn from, and what its pages lead to.
     const others = ["sim", "viz", "test"].flatMap((name) => readdirSync(join(installed, name), { recursive: true, encoding: "utf8" }))

@@ -233,7 +233,7 @@ test("only the command line, the real host and the files named *.node.ts import 
 });
 
 test("no source file is dead: something imports it, or it is an entry", () => {
-  const entries = new Set(["sim/index.ts", "sim/assert.ts", "sim/cli/main.node.ts", "sim/cli/worker-entry.node.ts", "sim/cli/mutation-worker.node.ts", "sim/cli/real-node.node.ts", "sim/cli/unpack-image.node.ts", "sim/cli/docs/docs.mjs", "sim/cli/docs/command-blocks.ts", "sim/cli/build.mjs", "sim/guests/async/env/main.ts", "sim/cli/schemas.ts", "viz/vite.config.ts", "viz/main.ts", "viz/worker.ts", "viz/sweep/main.ts", "viz/history/main.ts", "viz/site/build.mjs", "viz/site/config.ts"]);
+  const entries = new Set(["sim/index.ts", "sim/assert.ts", "sim/cli/start.node.ts", "sim/cli/main.node.ts", "sim/cli/worker-entry.node.ts", "sim/cli/mutation-worker.node.ts", "sim/cli/real-node.node.ts", "sim/cli/unpack-image.node.ts", "sim/cli/docs/docs.mjs", "sim/cli/docs/command-blocks.ts", "sim/cli/build.mjs", "sim/guests/async/env/main.ts", "sim/cli/schemas.ts", "viz/vite.config.ts", "viz/main.ts", "viz/worker.ts", "viz/sweep/main.ts", "viz/history/main.ts", "viz/site/build.mjs", "viz/site/config.ts"]);
   const used = new Set([...files, ...sourceFiles("test")].flatMap(importsOf).map(({ to }) => to));
   const usedBySource = new Set(files.flatMap(importsOf).map(({ to }) => to));
   const dead = files.filter((file) => !entries.has(file) && !usedBySource.has(file));

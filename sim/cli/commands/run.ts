@@ -4,7 +4,6 @@ import { budgetOptions, imageOptions, options } from "../command.ts";
 import { ranWithLargerHeap } from "./heap.ts";
 import { exitCodeOf, exitCodes } from "../exit.ts";
 import type { Terminal } from "../output/terminal.ts";
-import { canMonitor } from "../../platform/monitor.node.ts";
 import { programName } from "../../platform/program.ts";
 import { rerunWordsOf } from "../debug/offer.ts";
 
@@ -47,8 +46,6 @@ export const runCommand: Command = {
 };
 
 async function runAndReport(args: Args, terminal: Terminal): Promise<number> {
-  // This starts the monitor's thread. Once a run has set V8's flags, the thread would have to recompile Node's own code.
-  canMonitor();
   const { runAndReport } = await import("../run/scenario.ts");
   const outcome = await runAndReport(args.text("scenario") as string, args, terminal);
   const { result } = outcome;

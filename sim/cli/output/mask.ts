@@ -7,8 +7,8 @@ export interface OutputMask {
   readonly data: (text: string) => string;
 }
 
-export let mask: OutputMask = { text: (text) => text, data: (text) => text };
+export const mask: OutputMask = { text: (text) => text, data: (text) => text };
 
 export function setMask(given: OutputMask): void {
-  mask = given;
+  Object.assign(mask, given);
 }

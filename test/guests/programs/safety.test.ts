@@ -148,7 +148,11 @@ raise SystemExit(1)`;
     // Ubuntu 24.04 creates the namespace, and refuses what follows.
     compileC("deny.c", tools, "ubuntu", "-DDENIED=DENY(mount)");
     // Another user may not be able to read the checkout, the cache or Node.js.
-    for (const name of [".dist", "package.json"]) cpSync(join(ROOT, name), join(tools, name), { recursive: true });
+    // Other tests may be replacing the code cache.
+    const filter = (path: string): boolean => path !== join(ROOT, ".dist/.cache");
+    for (const name of [".dist", "package.json"]) {
+      cpSync(join(ROOT, name), join(tools, name), { recursive: true, filter });
+    }
     cpSync(buildFolder(), join(tools, "build"), { recursive: true });
     cpSync(process.execPath, join(tools, "node"), { dereference: true });
     symlinkSync(join(ROOT, "node_modules"), join(tools, "node_modules"));

@@ -36,7 +36,7 @@ export class Arm64Machine {
     const esbuild = join(product, "node_modules/@esbuild/linux-arm64");
     for (const folder of [esbuild, native, this.app]) mkdirSync(folder, { recursive: true });
     const modules = ["esbuild", "fast-check", "pure-rand", "tinypool"].map((name) => `node_modules/${name}`);
-    const filter = (path: string): boolean => path !== join(ROOT, ".dist/nightly");
+    const filter = (path: string): boolean => ![join(ROOT, ".dist/nightly"), join(ROOT, ".dist/.cache")].includes(path);
     for (const path of [".dist", "package.json", ...modules])
       cpSync(join(ROOT, path), join(product, path), { recursive: true, filter });
     const archive = await this.#execute("npm", "pack", "--loglevel=error", `@esbuild/linux-arm64@${esbuildVersion}`);
