@@ -6,6 +6,7 @@ import { isBareSearch } from "../../protocol/search/bare-search.ts";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { isBuiltin, SourceMap } from "node:module";
 import { basename, dirname, extname, relative, resolve, sep } from "node:path";
+import { pathToFileURL } from "node:url";
 import { compileFunction } from "node:vm";
 import type { BuildFailure, BuildResult, Message, Plugin } from "esbuild";
 import type { PlannedModule } from "../../campaign/jobs/job.ts";
@@ -42,6 +43,8 @@ export interface ProtocolModule {
   readonly protocol: AnyProtocol;
   /** As one text, for those who load it elsewhere. */
   readonly bundled: PlannedModule;
+  /** Set if the module has handlers, in which a debugger can stop. */
+  readonly bundle?: Bundle;
   /** Its author's own files, without packages. */
   readonly files: readonly SourceFile[];
   /** The same protocol from a module that is run anew: it shares no variable with this one. */
@@ -72,7 +75,7 @@ export async function openProtocolModule(bundled: PlannedModule): Promise<Protoc
   const renew = (): AnyProtocol => open(evaluate(bundle, library, "protocol"));
   const protocol = open(loaded);
   const isSourceOf = (error: unknown): boolean => frameOf(error, bundle) !== undefined;
-  return { protocol, bundled, files: ownFiles(bundle), renew, isSourceOf,
+  return { protocol, bundled, bundle, files: ownFiles(bundle), renew, isSourceOf,
     locate: (error) => new InputError([forbiddenIn(protocol, error, bundle)]) };
 }
 
@@ -173,6 +176,13 @@ function fromEsbuild(message: Message, path: string): Diagnostic {
   return { file, line: location.line, column, message: text, excerpt: location.lineText, length: Math.max(1, location.length), ...hint };
 }
 
+/** With this comment, a debugger shows the user's own files. The script has no folder, so their paths are absolute. */
+function withSourceMap({ text, map: { payload }, path }: Bundle): string {
+  const sources = payload.sources.map((source) => pathToFileURL(resolve(dirname(path), source)).href);
+  const encoded = Buffer.from(JSON.stringify({ ...payload, sources })).toString("base64");
+  return `${text}\n//# sourceMappingURL=data:application/json;base64,${encoded}`;
+}
+
 /** A bundle that is evaluated for every run is compiled once, so that its code stays optimized. */
 const compiled = new WeakMap<Bundle, ReturnType<typeof compileFunction>>();
 
@@ -183,7 +193,8 @@ const compiled = new WeakMap<Bundle, ReturnType<typeof compileFunction>>();
 function evaluate(bundle: Bundle, library: unknown, kind: ModuleKind): Exports {
   const module: { exports: Exports } = { exports: {} };
   try {
-    const load = compiled.get(bundle) ?? compileFunction(bundle.text, ["module", "exports", "require"], { filename: bundle.name });
+    const load = compiled.get(bundle) ??
+      compileFunction(withSourceMap(bundle), ["module", "exports", "require"], { filename: bundle.name });
     compiled.set(bundle, load);
     withoutMachine(() => load(module, module.exports, requireFor(bundle.path, library)), true);
     return module.exports;

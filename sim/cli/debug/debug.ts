@@ -1,6 +1,7 @@
 /**
  * `splitbrain debug`: runs a scenario of real programs up to some moment, and hands the stopped instance (one
  * running copy of a service) to a shell command, a debugger or the printer of stacks. `stop.ts` chooses the moment.
+ * A user's protocol goes to `handler.ts` instead.
  */
 import type { Args } from "../command.ts";
 import { exitCodes } from "../exit.ts";
@@ -19,7 +20,8 @@ import { debugServers } from "../../services/debug/servers.ts";
 import { printStacks } from "./stacks.ts";
 import { announce, findStop, programSettingsOf, type Stop } from "./stop.ts";
 import { Target } from "../../services/debug/target.node.ts";
-import { located } from "../../app/load/loaded.ts";
+import { debugProtocol } from "./handler.ts";
+import { located, type LoadedScenario } from "../../app/load/loaded.ts";
 import { budgetOf } from "../load/options.ts";
 import { subjectOf } from "../load/subject.ts";
 
@@ -43,9 +45,25 @@ async function openSession(options: DebugOptions, terminal: Terminal): Promise<S
 }
 
 export async function debug(args: Args, terminal: Terminal): Promise<number> {
-  const options = debugOptionsOf(args);
   budgetOf(args); // Refuses a wrong limit before anything is loaded.
   const loaded = await subjectOf(args);
+  const bundle = loaded.module?.bundle;
+  const options = debugOptionsOf(args, bundle !== undefined);
+  if (bundle === undefined) return debugPrograms(loaded, options, args, terminal);
+
+  try {
+    return await debugProtocol(loaded, bundle, options, args, terminal);
+  } catch (error) {
+    throw located(error, loaded) ?? error;
+  }
+}
+
+async function debugPrograms(
+  loaded: LoadedScenario,
+  options: DebugOptions,
+  args: Args,
+  terminal: Terminal,
+): Promise<number> {
   const names = instancesOf(loaded.scenario, args.text("on"), options.tool === "stacks");
   const session = await openSession(options, terminal);
 

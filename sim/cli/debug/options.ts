@@ -1,7 +1,7 @@
 /**
  * Validates the command line of `debug` before anything runs. `debug` stops a run at `--at`, and hands an instance of a
  * real program to a *tool*: a debugger (`--gdb`, `--inspect`, `--debugpy`), a printer of stacks (`--stacks`), or by
- * default the user's command or a shell.
+ * default the user's command or a shell. A protocol's only tool is the inspector.
  */
 import { didYouMean, oneOf } from "../../scenario/reading/diagnostics.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -32,8 +32,19 @@ function timeoutOf(text = "60s"): number {
   throw new UsageError(`--timeout takes a virtual time of up to 24h, such as 10s, not '${text}'`);
 }
 
-export function debugOptionsOf(args: Args): DebugOptions {
-  const [tool = "command", second] = TOOLS.filter((name) => args.flag(name));
+/** The options that need a process of its own, which a protocol's node lacks. */
+const FOR_PROGRAMS = ["stacks", "gdb", "debugpy", "process", "timeout"];
+const ONLY_INSPECTOR = "For a protocol, `debug` opens the inspector of Node.js.";
+
+export function debugOptionsOf(args: Args, isProtocol: boolean): DebugOptions {
+  const unsupported = isProtocol ? FOR_PROGRAMS.find((option) => args.isGiven(option)) : undefined;
+  if (unsupported !== undefined) throw new UsageError(`--${unsupported} applies only to real programs`, ONLY_INSPECTOR);
+  if (isProtocol && args.texts("command").length > 0) {
+    throw new UsageError("a protocol's node cannot run a command", ONLY_INSPECTOR);
+  }
+
+  const defaultTool = isProtocol ? "inspect" : "command";
+  const [tool = defaultTool, second] = TOOLS.filter((name) => args.flag(name));
   if (second !== undefined) throw new UsageError(`--${tool} and --${second} cannot be used together`);
 
   for (const [option, tools] of Object.entries(TOOLS_BY_OPTION)) {
@@ -67,8 +78,9 @@ export function instancesOf({ deployment }: Scenario, on: string | undefined, ma
   const debuggable = realInstances(deployment);
   if (debuggable.length === 0) {
     throw new UsageError(
-      "this scenario has no real program to debug",
-      "`debug` needs a service with `command`, `image` or a server. For other runs, use `splitbrain view`.",
+      "this scenario has no real program to debug, and no handlers of your own",
+      "`debug` needs your protocol's module, or a service with `command`, `image` or a server. " +
+        "For other runs, use `splitbrain view`.",
     );
   }
 

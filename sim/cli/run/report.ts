@@ -144,7 +144,8 @@ const askedMetrics = ({ scenario, result }: ReportInput): string[] =>
 function endingLines(input: ReportInput, style: ReportStyle): string[] {
   const [{ scenario, result, rerunWords }, { paint, program }] = [input, style];
   const shown = result.files.trace ?? result.files.scenario;
-  const debug = debugCommands(program, rerunWords, debugOfferOf(scenario.deployment, result));
+  const offer = { ...debugOfferOf(scenario.deployment, result), story: input.story };
+  const debug = debugCommands(program, rerunWords, offer);
   return [
     verdictLine(input, style),
     ...keysLines(result, style),
@@ -170,8 +171,7 @@ function explainCommand({ verdict, facts, host, files }: RunResult, program: str
 function evidenceCommand({ result, rerunWords = ["-"] }: ReportInput, program: string): string | undefined {
   if (result.evidenceSettings === undefined || result.verdict !== "fail") return undefined;
   const settings = result.evidenceSettings.flatMap((setting) => ["--set", setting]);
-  const mutant = result.mutant === undefined ? [] : ["--mutant", result.mutant];
-  return `${program} run ${[...rerunWords, ...mutant, ...settings].map(shellQuoted).join(" ")}`;
+  return `${program} run ${[...rerunWords, ...settings].map(shellQuoted).join(" ")}`;
 }
 
 /** One line, for `--quiet` and for scripts that read along; below it, one unwrapped line for each thing that is not good news. */

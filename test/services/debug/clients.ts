@@ -98,4 +98,8 @@ export class InspectorClient extends Client {
     this.#socket.write(Buffer.concat([Buffer.from([0x81, ...size, 0, 0, 0, 0]), body]));
     return (await this.next((message) => message.id === id)).result;
   }
+
+  close(): void {
+    this.#socket.destroy();
+  }
 }
