@@ -202,7 +202,7 @@ test("calls that the failure does not depend on are counted, and a long report k
   };
   expect(printed(50)).toHaveLength(51);
   expect(printed(51).join("\n")).toMatch(
-    /\(4 steps not printed\)\n5\. .*\n\(26 steps not printed\)\n32\. [^]*For all 51 steps: explain it$/,
+    /\(4 steps not printed\)\n5\. .*\n\(26 steps not printed\)\n32\. [^]*For all 51 steps: explain it --verbose$/,
   );
 });
 

@@ -2,7 +2,7 @@
  * The `explain` command: writes a post-mortem for a scenario or a trace. It works in four steps:
  *
  * 1. Collect the evidence: the run's result and trace.
- * 2. Find the problem (a `Trouble`), such as a violated invariant or an outage.
+ * 2. Find the problem (a `Trouble`), such as a violated invariant or an outage, and report the failure's rows.
  * 3. Look for `remedies`: rerun the scenario with one change each time, to see which changes avoid the problem.
  * 4. Estimate `chances`: rerun it with new seeds from several points in time, to see when the problem became
  *    likely.
@@ -17,10 +17,12 @@ import { cannotRerun, CODE_CHANGED } from "../load/subject.node.ts";
 import { isTraceFile } from "../load/trace-file.node.ts";
 import { findChances } from "../../diagnose/remedies/chances.ts";
 import { evidenceOf, type Evidence } from "./evidence.node.ts";
-import { openingOf, postMortemOf, type PostMortem } from "./postmortem.ts";
+import { answerOf, explanationOf, openingOf, postMortemOf, type Answer, type PostMortem } from "./postmortem.ts";
 import { remediesFor, type Remedies } from "../../diagnose/remedies/remedies.ts";
 import { Rerun } from "../../diagnose/rerun.ts";
 import { troubleOf, type Trouble } from "../../campaign/hunt/trouble.ts";
+import type { FailureStory } from "../../explain/steps/index.ts";
+import type { KeyCalls } from "../../explain/steps/debugged-event.ts";
 import type { Trials } from "../../diagnose/remedies/trial.ts";
 import { rerunnable, type Simulate } from "./rerunnable.node.ts";
 import type { Caller } from "../caller.ts";
@@ -35,7 +37,7 @@ import { isSameRun } from "../../result/same-run.ts";
 export interface Explained {
   readonly postMortem: PostMortem;
   readonly verdict: VerdictKind;
-  readonly debug: DebugOffer;
+  readonly debug: DebugOffer & { readonly story?: KeyCalls | undefined };
 }
 
 /** The budget of additional runs: `runs` for the remedies, and `chances` for reseeding. */
@@ -53,6 +55,9 @@ export interface ExplainSettings extends Effort {
   readonly onTrial?: (count: number | undefined) => void;
   /** Called with what went wrong as soon as that is known, before the reruns that find out why. */
   readonly onFound?: (finding: string) => void;
+  /** Called with a failure's rows as soon as they are known, before any change is tried. */
+  readonly onAnswer?: (answer: Answer) => void;
+  readonly onTried?: Trials["onTried"];
 }
 
 interface Tried {
@@ -93,6 +98,12 @@ async function explainOnce(
     const problem = troubleOf(result, waits);
     announce(problem, recorded);
 
+    const reportRows = (explanation: FailureStory | undefined): void => {
+      if (explanation?.rows?.length) settings.onAnswer?.(answerOf(recorded, problem, explanation));
+    };
+    const stored = await explanationOf(recorded, undefined);
+    reportRows(stored);
+
     // A string in place of the scenario says why it cannot be rerun.
     let loaded: Evidence["scenario"] | undefined = recorded.scenario;
     if (typeof loaded !== "string" && isTraceFile(subject)) {
@@ -101,15 +112,20 @@ async function explainOnce(
     if (loaded === undefined) return "interrupted";
     const evidence = { ...recorded, scenario: loaded };
 
+    const rerun = typeof loaded !== "string" ? new Rerun(rerunnable(loaded, run), faults!) : undefined;
+    const explanation = await explanationOf(evidence, rerun);
+    if (rerun?.isInterrupted) return "interrupted";
+    if (explanation !== stored) reportRows(explanation);
+
     const tried =
       problem === undefined
         ? { remedies: { tried: [] }, chances: [] }
         : await tryChangesWithProgress(problem, evidence, settings, run, faults ?? []);
     if (tried === "interrupted") return tried;
 
-    const rerun = typeof loaded !== "string" ? new Rerun(rerunnable(loaded, run), faults!) : undefined;
-    const postMortem = await postMortemOf(evidence, problem, tried.remedies, tried.chances, rerun);
-    const debug = debugOfferOf(typeof loaded === "string" ? undefined : loaded.scenario.deployment, result);
+    const postMortem = await postMortemOf(evidence, problem, explanation, tried.remedies, tried.chances, rerun);
+    // A debugger repeats the run, so it cannot stop in one that is only recorded.
+    const debug = { ...debugOfferOf(rerun?.scenario.deployment, result), story: rerun && postMortem };
     return rerun?.isInterrupted === true ? "interrupted" : { postMortem, verdict: result.verdict, debug };
   } finally {
     recorded.close();
@@ -149,7 +165,7 @@ async function scenarioIfReproducible(
 async function tryChangesWithProgress(
   problem: Trouble,
   evidence: Evidence,
-  { runs, chances = 0, onTrial }: ExplainSettings,
+  { runs, chances = 0, onTrial, onTried }: ExplainSettings,
   run: Simulate,
   faults: Trials["faults"],
 ): Promise<Tried | "interrupted"> {
@@ -162,7 +178,7 @@ async function tryChangesWithProgress(
     onTrial?.(count);
   };
   try {
-    const trials = { trouble: problem, before, faults, loaded: rerunnable(loaded, run), onRun };
+    const trials = { trouble: problem, before, faults, loaded: rerunnable(loaded, run), onRun, onTried };
     return await tryChanges(trials, evidence, { runs, chances });
   } finally {
     if (count > 0) onTrial?.(undefined);

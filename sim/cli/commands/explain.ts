@@ -2,7 +2,6 @@
 import type { Command } from "../command.ts";
 import { budgetOptions, imageOptions, options } from "../command.ts";
 import { ranWithLargerHeap } from "./heap.ts";
-import { exitCodeOf, exitCodes } from "../exit.ts";
 
 export const explainCommand: Command = {
   name: "explain",
@@ -46,6 +45,7 @@ export const explainCommand: Command = {
     json: options.json,
     "show-secrets": options.showSecrets,
     quiet: { ...options.quiet, describe: "Print only the summary, without progress" },
+    verbose: { type: "boolean", describe: "Print every step, even if the text is then longer than 150 lines" },
   },
   common: ["format", "runs"],
   examples: [
@@ -59,21 +59,6 @@ export const explainCommand: Command = {
     if (elsewhere !== undefined) return elsewhere;
     const effort = { runs: args.whole("runs", 0, 10_000), chances: args.whole("chances", 0, 10_000) };
     const { explainSubject } = await import("../explain/subject.ts");
-    const told = await explainSubject(args, effort, terminal);
-    if (told === "interrupted") return exitCodes.interrupted;
-    const { postMortem, verdict, debug } = told;
-    if (args.flag("json")) terminal.print(JSON.stringify(postMortem, null, 2));
-    else if (args.flag("quiet")) terminal.print(postMortem.summary.join(" "));
-    else {
-      const { formatPostMortem } = await import("../explain/format.ts");
-      const { programName } = await import("../../platform/program.ts");
-      const format = (args.text("format") ?? "text") as "text" | "markdown" | "html";
-      const { debugCommands, rerunWordsOf } = await import("../debug/offer.ts");
-      const style = { paint: terminal.paint, columns: terminal.columns, program: programName() };
-      const words = rerunWordsOf(args.text("what") as string, args, postMortem.trace);
-      const commands = debugCommands(style.program, words, debug).map(([, command]) => command);
-      terminal.print(formatPostMortem(postMortem, format, style, commands, args.texts("set")));
-    }
-    return exitCodeOf(verdict);
+    return explainSubject(args, effort, terminal);
   },
 };

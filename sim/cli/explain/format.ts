@@ -24,42 +24,43 @@ import { formatStepTimes } from "../../text/times.ts";
 import { withPolicy } from "../../../viz/policy.node.ts";
 import { shellQuoted } from "../../platform/program.ts";
 import { overrideText } from "../output/overrides.ts";
-import { fitRows, paragraph, rowColumns, wrap, type Paint } from "../output/terminal.ts";
+import { sum } from "../../data/sum.ts";
+import { rowColumns, wrap } from "../output/terminal.ts";
+import type { Step } from "../../explain/steps/index.ts";
 import type { PathStep } from "../../app/explain/path.ts";
 import { lineLabel, rowText } from "../../explain/steps/rows.ts";
 import { answerLines, answerRows, notesOf, stepRows, withoutVerdict } from "../../explain/steps/text.ts";
-import type { PostMortem } from "../../app/explain/postmortem.ts";
+import type { Answer, PostMortem } from "../../app/explain/postmortem.ts";
 import { remedyRows } from "./remedies.ts";
+import { heightOf, sectionText, sectionTexts, type Section, type Style } from "./text.ts";
 
 export const formats = ["text", "markdown", "html"] as const;
 export type Format = (typeof formats)[number];
 
-export interface Style {
-  readonly paint: Paint;
-  readonly columns: number;
-  readonly program: string;
+/** What is left to print as text. */
+interface Rest {
+  /** Set if `formatAnswer` has been printed. */
+  readonly printedAnswer?: Answer | undefined;
+  readonly mostLines?: number;
 }
 
-interface Section {
-  readonly heading: string;
-  readonly columns: readonly string[];
-  readonly rows: readonly (readonly string[])[];
-  /** By row: the handler and its lines, or "". */
-  readonly sources?: readonly string[];
-  /** Renders the section for a terminal that is this many columns wide, in place of the aligned rows. */
-  readonly linesIn?: (columns: number) => string[];
-  readonly note?: string | undefined;
+/** The start of the text, which needs no rerun with a change: the title, the failure and its rows. */
+export function formatAnswer(answer: Answer, style: Style, set: readonly string[]): string {
+  return [...openingBlocks(headOf(answer, set), style), sectionText(answerSection(answer), style)].join("\n\n");
 }
 
-/** `debug` lists the `splitbrain debug` commands for the run's real programs, and `set` the values of `--set`. */
+/** `debug` lists the `splitbrain debug` commands for the run, and `set` the values of `--set`. */
 export function formatPostMortem(
   postMortem: PostMortem,
   format: Format,
   style: Style,
   debug: readonly string[] = [],
   set: readonly string[] = [],
+  { printedAnswer, mostLines = Infinity }: Rest = {},
 ): string {
-  const sections = [remarkSection(postMortem), ...sectionsOf(postMortem)].filter(
+  const answer =
+    printedAnswer === undefined ? answerSection(postMortem) : lateSuspectSection(postMortem, printedAnswer);
+  const sections = [remarkSection(postMortem), answer, ...sectionsOf(postMortem)].filter(
     ({ rows, note }) => rows.length > 0 || note !== undefined,
   );
 
@@ -69,11 +70,19 @@ export function formatPostMortem(
     { heading: "Replay", lines: [replay] },
     { heading: "Debug", lines: debug },
   ].filter(({ lines }) => lines.length > 0);
-  const facts = set.length === 0 ? factsOf(postMortem) : `${factsOf(postMortem)} · ${overrideText(set)}`;
 
-  const render = { text: asText, markdown: asMarkdown, html: asPage }[format];
-  const title = `Post-mortem: ${postMortem.scenario}`;
-  return render({ title, facts, summary: summaryOf(postMortem), sections, commands }, style);
+  const page = { ...headOf(postMortem, set), sections, commands };
+  if (format === "markdown") return asMarkdown(page);
+  if (format === "html") return asPage(page);
+  if (printedAnswer === undefined) return asText(openingBlocks(page, style), page, style, mostLines);
+
+  const conclusion = postMortem.summary.slice(printedAnswer.summary.length).join(" ");
+  return asText([wrap(conclusion, style.columns)], page, style, mostLines);
+}
+
+function headOf(answer: Answer, set: readonly string[]): Head {
+  const facts = set.length === 0 ? factsOf(answer) : `${factsOf(answer)} · ${overrideText(set)}`;
+  return { title: `Post-mortem: ${answer.scenario}`, facts, summary: summaryOf(answer) };
 }
 
 /** Rows that start with their time, rounded unless two would look equal. */
@@ -87,7 +96,7 @@ function timed<Item>(
 }
 
 /** Further explanations follow the summary's first sentence, which states the failure. */
-function summaryOf({ summary, lostChanges = [], story, longerRun }: PostMortem): string {
+function summaryOf({ summary, lostChanges = [], story, longerRun }: Answer): string {
   const explanations = lostChanges.map((lost) => `${lostChangeText(lost)}.`);
   const hasHeadline = story && (story.pattern ?? story.job ?? story.lastingError ?? story.differences);
   if (hasHeadline) explanations.push(...[headlineOf(story), experimentOf(story) ?? []].flat());
@@ -95,7 +104,7 @@ function summaryOf({ summary, lostChanges = [], story, longerRun }: PostMortem):
   return summary.toSpliced(1, 0, ...explanations).join(" ");
 }
 
-const factsOf = ({ protocol, mutant, seed, digest }: PostMortem): string =>
+const factsOf = ({ protocol, mutant, seed, digest }: Answer): string =>
   [`${protocol}${mutant === null ? "" : ` with the mutant ${mutant}`}`, `seed ${seed}`, `digest ${digest}`].join(" · ");
 
 const placeOf = ({ file, line }: PathStep): string | undefined => file && `${file}:${line}`;
@@ -144,12 +153,29 @@ function statementSection({ rows, total }: PostMortem["statements"] = { rows: []
       ({ timeNs }) => timeNs,
       ({ type, between, text }) => [type === "event" ? "" : between, text],
     ),
+    ranking: latestFirst(rows),
     note: total > rows.length ? `${rows.length} of ${total} are shown. The replay has the others.` : undefined,
   };
 }
 
+/** `debug --at` takes the event of a handler's call. */
+const withEventNumber = (step: Step): Step =>
+  step.handler === undefined ? step : { ...step, text: `${step.text} (event ${step.event})` };
+
+const latestFirst = (items: readonly unknown[]): number[] => [...items.keys()].reverse();
+
+/** The suspect comes first, then the steps that have a row in the answer, and then the faults. */
+function rankingOf(shown: readonly Step[], { steps, rows = [], suspect }: PostMortem): number[] {
+  const suspected = suspect && steps[suspect.step]?.event;
+  const rowEvents = new Set(rows.map(({ event }) => event));
+  const ranks = shown.map(({ event, kind }) =>
+    [event === suspected, rowEvents.has(event), kind === "fault", true].indexOf(true),
+  );
+  return latestFirst(shown).sort((a, b) => ranks[a]! - ranks[b]!);
+}
+
 /** The numbered steps. Between them, without numbers, are the other events of the causal path and the incident's phases. */
-function stepSection(postMortem: Pick<PostMortem, "steps" | "path" | "suspect" | "omitted" | "timeline">): Section {
+function stepSection(postMortem: PostMortem): Section {
   // An event that is both a step and on the causal path is shown once, as the step. It takes the path's file and line
   // if it has none.
   const pathEvents = [...postMortem.path];
@@ -166,11 +192,13 @@ function stepSection(postMortem: Pick<PostMortem, "steps" | "path" | "suspect" |
     others.length === 0 ? numbered : [...numbered, ...others].sort((a, b) => a.timeNs - b.timeNs || a.event - b.event);
 
   const times = formatStepTimes(merged.map(({ timeNs }) => timeNs));
-  const rows = merged.flatMap((step, index) => stepRows(step, step.number, times[index]!));
+  const entries = merged.map((step, index) => stepRows(withEventNumber(step), step.number, times[index]!));
   return {
     heading: "What happened",
     columns: ["Step", "Time", "Description"],
-    rows,
+    rows: entries.flat(),
+    entries,
+    ranking: rankingOf(merged, postMortem),
     note: notesOf(postMortem).join(" ") || undefined,
   };
 }
@@ -202,12 +230,13 @@ function storySection(story: DataStory, { path, timeline }: Pick<PostMortem, "pa
     columns: ["Time", "Request", "Description"],
     rows,
     sources: entries.map(({ source }) => source),
+    ranking: latestFirst(rows),
     note: `${legendOf(story).join("; ")}.${fix === undefined ? "" : ` Usual fix: ${fix}`}`,
   };
 }
 
 /** The short explanation that opens the post-mortem. */
-function answerSection(answer: Pick<PostMortem, "rows" | "sides" | "suspect" | "repeatedEffect">): Section {
+function answerSection(answer: Pick<Answer, "rows" | "sides" | "suspect" | "repeatedEffect">): Section {
   const { rows = [] } = answer;
   const times = formatStepTimes(rows.map(({ timeNs }) => timeNs));
   const cells = rows.flatMap((row, index) => [
@@ -218,14 +247,16 @@ function answerSection(answer: Pick<PostMortem, "rows" | "sides" | "suspect" | "
   return { heading: "In short", columns: ["When", "Description"], rows: [...cells, ...answerRows(answer)], linesIn };
 }
 
+/** A confirmed remedy may identify a suspect after the answer has been printed. */
+function lateSuspectSection({ suspect }: PostMortem, printed: Answer): Section {
+  const late = printed.suspect === undefined ? suspect : undefined;
+  return { ...answerSection({ suspect: late }), heading: "After the reruns" };
+}
+
 function sectionsOf(postMortem: PostMortem): Section[] {
-  const { story, steps, rows, sides, repeatedEffect, suspect, omitted, timeline, path } = postMortem;
-  const { impact, alerts, statements, remedies, note, chances, decided, trouble } = postMortem;
+  const { story, impact, alerts, statements, remedies, note, chances, decided, trouble } = postMortem;
   return [
-    answerSection({ rows, sides, suspect, repeatedEffect }),
-    story === undefined
-      ? stepSection({ steps, path, suspect, omitted, timeline })
-      : storySection(story, { path, timeline }),
+    story === undefined ? stepSection(postMortem) : storySection(story, postMortem),
     { heading: "Impact", columns: ["Measure", "Value"], rows: impact.map(({ what, value }) => [what, value]) },
     alertSection(alerts),
     statementSection(statements),
@@ -249,38 +280,29 @@ function sectionsOf(postMortem: PostMortem): Section[] {
   ];
 }
 
-interface Page {
+interface Head {
   readonly title: string;
   readonly facts: string;
   readonly summary: string;
+}
+
+interface Page extends Head {
   readonly sections: readonly Section[];
   readonly commands: readonly { readonly heading: string; readonly lines: readonly string[] }[];
 }
 
-function asText({ title, facts, summary, sections, commands }: Page, { paint, columns }: Style): string {
-  const parts = sections.map(({ heading, rows, sources = [], linesIn, note }) => {
-    const lines = fitRows(
-      rows.flatMap(([first, ...rest], index) => [
-        [`  ${first}`, ...rest],
-        ...(sources[index] ? [[...rest.map(() => ""), `↳ ${sources[index]}`]] : []),
-      ]),
-      columns,
-    );
-    return [
-      paint.bold(paint.cyan(heading)),
-      ...(linesIn?.(columns) ?? lines),
-      ...(note === undefined ? [] : [paint.dim(paragraph(note, columns, "  "))]),
-    ].join("\n");
-  });
+const openingBlocks = ({ title, facts, summary }: Head, { paint, columns }: Style): string[] => [
+  `${paint.bold(wrap(title, columns))}\n${paint.dim(wrap(facts, columns))}`,
+  wrap(summary, columns),
+];
 
-  return [
-    `${paint.bold(wrap(title, columns))}\n${paint.dim(wrap(facts, columns))}`,
-    wrap(summary, columns),
-    ...parts,
-    ...commands.map(({ heading, lines }) =>
-      [paint.bold(paint.cyan(heading)), ...lines.map((line) => `  ${paint.bold(line)}`)].join("\n"),
-    ),
-  ].join("\n\n");
+function asText(opening: readonly string[], { sections, commands }: Page, style: Style, mostLines: number): string {
+  const { paint } = style;
+  const ending = commands.map(({ heading, lines }) =>
+    [paint.bold(paint.cyan(heading)), ...lines.map((line) => `  ${paint.bold(line)}`)].join("\n"),
+  );
+  const height = mostLines - sum([...opening, ...ending].map(heightOf));
+  return [...opening, ...sectionTexts(sections, style, height), ...ending].join("\n\n");
 }
 
 function asMarkdown({ title, facts, summary, sections, commands }: Page): string {

@@ -1,5 +1,6 @@
-/** The rows of "What would have helped". */
+/** The rows of "What would have helped", and the lines that report each change as it is tried. */
 import { effectOf, type Remedy } from "../../diagnose/remedies/confirm.ts";
+import type { TriedChange } from "../../diagnose/remedies/trial.ts";
 
 const LABELS = {
   gone: "✓ prevents it",
@@ -12,6 +13,13 @@ const LABELS = {
   unknown: "? inconclusive",
   same: "– no effect",
 } as const;
+
+export function triedText(tried: TriedChange): string {
+  const { what, outcome, seeds } = tried;
+  if (seeds > 1) return `tried ${what}, on ${seeds} seeds: ${LABELS[effectOf(tried)]}`;
+  // One passing run may be a coincidence. Other seeds follow.
+  return `tried ${what}: ${outcome === "gone" ? "it does not occur with this seed" : LABELS[effectOf(tried)]}`;
+}
 
 function resultText(remedy: Remedy): string {
   const { detail, cost, advice = "", outageRatio, seeds } = remedy;

@@ -10,7 +10,7 @@ import { cameAgain, type Remains } from "../../campaign/hunt/trouble.ts";
 import { countOf } from "../../explain/index.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { tryUnchanged, tryWithSeed } from "./reseeded.ts";
-import type { Effect, Trials } from "./trial.ts";
+import type { Effect, Trials, TriedChange } from "./trial.ts";
 
 const LEAST_SEEDS = 20;
 /** If the change had no effect, 7 failures would all land on the unchanged side with probability 1/128, below 1%. */
@@ -52,7 +52,7 @@ export interface Remedy {
 const NOTABLE_RATIO = 1.25;
 
 /** Its outcome, or for an outage that remains, whether that is notably shorter or longer. */
-export function effectOf({ outcome, outageRatio = 1, seeds }: Remedy): Remedy["outcome"] | "shorter" | "longer" {
+export function effectOf({ outcome, outageRatio = 1, seeds }: TriedChange): Remedy["outcome"] | "shorter" | "longer" {
   if (outcome !== "remains" || seeds > 1) return outcome;
   if (outageRatio > NOTABLE_RATIO) return "longer";
   return outageRatio * NOTABLE_RATIO < 1 ? "shorter" : outcome;
@@ -98,10 +98,12 @@ export async function confirm(
         withSeedCounted(remedies.get(candidate) as Remedy, seed, remains, cameAgain(unchanged) === true),
       );
     }
-    stillTesting = stillTesting.filter((candidate) => {
+    const decided = stillTesting.filter((candidate) => {
       const remedy = remedies.get(candidate)!;
-      return remedy.outcome === "gone" && !isConfirmed(remedy);
+      return remedy.outcome !== "gone" || isConfirmed(remedy);
     });
+    for (const candidate of decided) trials.onTried?.(remedies.get(candidate)!);
+    stillTesting = stillTesting.filter((candidate) => !decided.includes(candidate));
   }
   return [...remedies.values()].map((remedy) => concluded(remedy, trials));
 }

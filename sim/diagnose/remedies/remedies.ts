@@ -70,7 +70,7 @@ export async function remediesFor(trials: Trials, runs: number | undefined): Pro
 
   const candidates: Candidate[] = [];
   for (const change of changes.slice(0, mostRuns - scaled.runs)) {
-    const remains = await tryRemedy(change.scenario, trials);
+    const remains = await tryRemedy(change, trials);
     if (remains === "interrupted") return remains;
     candidates.push({ ...change, remains });
   }

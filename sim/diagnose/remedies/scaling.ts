@@ -39,7 +39,7 @@ export async function scaledCandidates(
       const change = used < runs ? await scaling.by(factor) : undefined;
       if (change === undefined) continue;
       used += 1;
-      const remains = await tryRemedy(change.scenario, trials);
+      const remains = await tryRemedy(change, trials);
       if (remains === "interrupted") return remains;
       if (best === undefined || remains.outcome === "gone") best = { ...change, remains };
       if (remains.outcome !== "gone") break;

@@ -19,6 +19,15 @@ export interface Trials {
   readonly loaded: Rerunnable;
   /** Called before each trial. */
   readonly onRun?: () => void;
+  /** Called when a change has been run with the explained run's seed, and again when its other seeds have decided. */
+  readonly onTried?: ((tried: TriedChange) => void) | undefined;
+}
+
+export interface TriedChange {
+  readonly what: string;
+  readonly outcome: Effect["outcome"] | "unconfirmed";
+  readonly outageRatio?: number;
+  readonly seeds: number;
 }
 
 /** `shifted`: the failed count fell, and other harm rose as much. */
@@ -32,10 +41,20 @@ export async function tryWith(scenario: Scenario, trials: Trials): Promise<Remai
 }
 
 /** For a change with the explained run's seed, whose counts can be compared with that run's. */
-export async function tryRemedy(scenario: Scenario, trials: Trials): Promise<Effect | "interrupted"> {
-  const { trouble, before } = trials;
+export async function tryRemedy(
+  { what, scenario }: { readonly what: string; readonly scenario: Scenario },
+  trials: Trials,
+): Promise<Effect | "interrupted"> {
   const outcome = await outcomeOf(scenario, trials);
   if (outcome.result.interrupted === true) return "interrupted";
+
+  const effect = effectIn(outcome, scenario, trials);
+  trials.onTried?.({ ...effect, what, seeds: 1 });
+  return effect;
+}
+
+function effectIn(outcome: RunOutcome, scenario: Scenario, trials: Trials): Effect {
+  const { trouble, before } = trials;
   const remains = remainsIn(outcome, trouble, before);
   if (trouble.kind === "wait" && remains.outcome !== "unknown" && outageNs(before) > 0) {
     const outageRatio = outageNs(outcome.result) / outageNs(before);
