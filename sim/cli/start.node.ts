@@ -3,8 +3,6 @@
  * The entry of the program `splitbrain`. It starts `main.node.ts`, which is built as `main.js` beside it. A short
  * command spends much of its time compiling the simulator, so it loads that from V8's code cache.
  */
-import { fileURLToPath } from "node:url";
-
 const SHORT_COMMANDS = ["run", "explain"];
 
 const main = new URL("main.js", import.meta.url);
@@ -12,7 +10,7 @@ const command = process.argv[2] ?? "";
 
 if (SHORT_COMMANDS.includes(command)) {
   const { loadFromCache } = await import("./loading/chunk-loader.ts");
-  await loadFromCache(main, fileURLToPath(new URL(`.cache/${command}`, main)));
+  await loadFromCache(main, new URL(`.cache/${command}`, main));
 } else {
   await import(main.href);
 }

@@ -29,7 +29,8 @@ describe("the command line", () => {
 
   it("starts without a single package, so that the version is there at once", () => {
     // Node's own modules turn the compile cache on, and read whether standard output blocks.
-    expect([...packagesOf(program)]).toEqual(["node:fs", "node:module"]);
+    expect([...packagesOf(program)]).toEqual([]);
+    expect([...packagesOf(join(dirname(program), "main.js"))]).toEqual(["node:fs", "node:module"]);
   });
 
   it("lists its commands on --help", async () => {

@@ -1,4 +1,5 @@
 /** Loads built chunks as scripts from the code cache, in place of Node's loader of modules. */
+import { fileURLToPath } from "node:url";
 import { expectShortRuns } from "../../app/run/engine.node.ts";
 import { exitCodes } from "../exit.ts";
 import { CodeCache } from "./code-cache.ts";
@@ -23,11 +24,11 @@ function chunkLoader(cache: CodeCache): (url: URL) => Promise<Exports> {
   return load;
 }
 
-/** Runs the program at `entry` to its end, and then updates the cache at `cachePath`. */
-export async function loadFromCache(entry: URL, cachePath: string): Promise<void> {
+/** Runs the program at `entry` to its end, and then updates the cache at `cacheUrl`. */
+export async function loadFromCache(entry: URL, cacheUrl: URL): Promise<void> {
   // Bytecode is valid under one set of flags, so they must not change between two chunks.
   expectShortRuns();
-  const cache = new CodeCache(cachePath);
+  const cache = new CodeCache(fileURLToPath(cacheUrl));
   await chunkLoader(cache)(entry);
 
   // A command that ended early has compiled too little to be worth saving.
