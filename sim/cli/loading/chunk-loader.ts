@@ -2,7 +2,7 @@
 import { fileURLToPath } from "node:url";
 import { expectShortRuns } from "../../app/run/engine.node.ts";
 import { exitCodes } from "../exit.ts";
-import { CodeCache } from "./code-cache.ts";
+import { canWriteCache, CodeCache } from "./code-cache.ts";
 import type { ChunkFunction, Exports } from "./script-form.ts";
 
 /** Returns a function that evaluates a chunk once, after its imports. Chunks never import each other in a cycle. */
@@ -26,9 +26,16 @@ function chunkLoader(cache: CodeCache): (url: URL) => Promise<Exports> {
 
 /** Runs the program at `entry` to its end, and then updates the cache at `cacheUrl`. */
 export async function loadFromCache(entry: URL, cacheUrl: URL): Promise<void> {
+  const prefix = fileURLToPath(cacheUrl);
+  // Turning the chunks into scripts pays only if the result is kept.
+  if (!canWriteCache(prefix)) {
+    await import(entry.href);
+    return;
+  }
+
   // Bytecode is valid under one set of flags, so they must not change between two chunks.
   expectShortRuns();
-  const cache = new CodeCache(fileURLToPath(cacheUrl));
+  const cache = new CodeCache(prefix);
   await chunkLoader(cache)(entry);
 
   // A command that ended early has compiled too little to be worth saving.

@@ -4,7 +4,7 @@
  * The cache changes only the time. A chunk whose file has changed is compiled again, a damaged cache is ignored, and
  * one that cannot be written is left out. Its folder must be as trusted as the program, because it contains code.
  */
-import { mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { accessSync, constants, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { cachedDataVersionTag, deserialize, serialize } from "node:v8";
@@ -33,20 +33,28 @@ function readChunks(path: string): Map<string, CachedChunk> {
   return new Map();
 }
 
-function writeChunks(path: string, chunks: () => Map<string, CachedChunk>): void {
+function writeChunks(path: string, chunks: Map<string, CachedChunk>): void {
   // Another process may be reading the cache, so it is replaced in one step.
   const draft = `${path}.${process.pid}`;
-  mkdirSync(dirname(path), { recursive: true });
-  // This fails in a read-only installation, before the bytecode is collected.
-  writeFileSync(draft, "");
   try {
-    const content = serialize(chunks());
+    const content = serialize(chunks);
     const checksum = Buffer.alloc(CHECKSUM_BYTES);
     checksum.writeUInt32LE(crc32(content));
     writeFileSync(draft, Buffer.concat([checksum, content]));
     renameSync(draft, path);
   } finally {
     rmSync(draft, { force: true });
+  }
+}
+
+/** Creates the cache's folder. False in a read-only installation. */
+export function canWriteCache(prefix: string): boolean {
+  try {
+    mkdirSync(dirname(prefix), { recursive: true });
+    accessSync(dirname(prefix), constants.W_OK);
+    return true;
+  } catch {
+    return false;
   }
 }
 
@@ -87,7 +95,7 @@ export class CodeCache {
   save(): void {
     if (!this.#isOutdated || cachedDataVersionTag() !== this.#engine) return;
     try {
-      writeChunks(this.#path, () => this.#chunksWithBytecode());
+      writeChunks(this.#path, this.#chunksWithBytecode());
     } catch {
       // The next command compiles the chunks again.
     }
