@@ -82,8 +82,9 @@ export function clusterStateOf(world: World, query: StateQuery): ClusterState {
     }
 
     const busy = soundNodes.find((node) => isOverloaded(world, node, query.limitNs));
-    if (busy !== undefined)
+    if (busy !== undefined) {
       return { type: "excused", kind: "degraded", because: `${world.nameOf(busy)} is overloaded` };
+    }
     if (isEnough === true) return { type: "applies" };
 
     const without = missingText(world, members, soundNodes);
