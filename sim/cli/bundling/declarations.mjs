@@ -10,6 +10,10 @@ const YAML = join(dirname(createRequire(import.meta.url).resolve("yaml/package.j
 /** @param {string} path */
 const declarationOf = (path) => `${path.replace(/\.[jt]s$/, "")}.d.ts`;
 
+/** The compiler indents with four spaces, which would be 3% of the declarations. */
+const withTabs = (/** @type {string} */ text) =>
+  text.replace(/^(?: {4})+/gm, (spaces) => "\t".repeat(spaces.length / 4));
+
 /**
  * Copies each entry's declarations, and every file that they import. An import of `yaml` is redirected to a copy of
  * that package's declarations in `to`.
@@ -35,7 +39,7 @@ export function copyDeclarations(entries, from, to) {
       return relative(dirname(target), join(to, "yaml/index.js")).replaceAll(sep, "/");
     });
     mkdirSync(dirname(target), { recursive: true });
-    writeFileSync(target, text);
+    writeFileSync(target, withTabs(text));
   };
   for (const entry of entries) copy(join(from, entry), join(to, entry));
 }
