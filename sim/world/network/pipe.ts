@@ -47,6 +47,11 @@ export class Pipe {
     return this.#waiting.length - this.#first;
   }
 
+  /** How long a message that comes now would wait, in nanoseconds. */
+  backlogNs(now: number): number {
+    return Math.max(0, this.#until - now);
+  }
+
   /** How long a message waits and is transmitted, in nanoseconds; -1 where it finds the queue full. */
   enter(now: number, bytes: number): number {
     this.#forget(now);

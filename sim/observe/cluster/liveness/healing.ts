@@ -14,6 +14,7 @@ import { timeToLastTimerNs } from "../../checks/rules/pending-timers.ts";
 import { clusterStateOf, type ClusterState } from "./cluster-state.ts";
 import { lingersUntilNs } from "./lingering.ts";
 import type { Periods } from "./periods.ts";
+import { isOverloaded } from "./soundness.ts";
 
 /** These faults remain in the copy, if the protocol declares the other nodes sufficient. */
 export const CRASHES = ["crash", "kill", "stop"];
@@ -72,8 +73,8 @@ export function healedCopy(run: Run, periods: Periods, withinNs = 0, outages = O
 }
 
 function patienceNs(world: World, withinNs: number): number {
-  const hasBacklog = world.nodes.some(({ index }) => world.simulated(index).cpu.backlogNs > 0);
-  if (hasBacklog || world.post.cards !== undefined) return PATIENCE_NS;
+  // Working off a backlog causes further messages, so its length does not say how long that takes.
+  if (world.nodes.some(({ index }) => isOverloaded(world, index, 0))) return PATIENCE_NS;
 
   const delayedNs = Math.max(lingersUntilNs(world, world.now) - world.now, timeToLastTimerNs(world) ?? 0);
   return Math.min(PATIENCE_NS, delayedNs + Math.max(LEAST_RECOVERY_NS, DEADLINES * withinNs));

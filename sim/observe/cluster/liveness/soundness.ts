@@ -54,9 +54,10 @@ export function nodeFlaw(world: World, node: number, limitNs: number): string | 
 export const isThrottled = ({ post }: World, node: number, limitNs: number): boolean =>
   (post.cards?.throttledDelayNs(node) ?? 0) > limitNs;
 
-/** Whether a message would wait too long for the node's CPU or its network card. */
+/** Whether a message would wait too long for the node's CPU, its network card or one of its links. */
 export function isOverloaded(world: World, node: number, limitNs: number): boolean {
-  return world.simulated(node).cpu.backlogNs > limitNs || (world.post.cards?.backlogNs(node) ?? 0) > limitNs;
+  const networkNs = Math.max(world.post.cards?.backlogNs(node) ?? 0, world.network.backlogNs(node, world.now));
+  return world.simulated(node).cpu.backlogNs > limitNs || networkNs > limitNs;
 }
 
 const limitText = (limitNs: number): string => formatTime(Number(limitNs.toPrecision(2)));
