@@ -84,6 +84,9 @@ class RecoveryObserver implements Observer {
 
   *#continueAll(): Sliced<void> {
     const run = this.#run;
+    // A copy of a cluster in a livelock is costly, and the run fails anyway.
+    if (run.observer(observeProgress).judge?.hasFailed === true) return;
+
     const checks = { progress: observeProgress, converged: observeReplicas, delivered: observeHistory };
     for (const guarantee of ["progress", "converged", "delivered"] as const) {
       const periods = run.observer(observeLiveness)?.periodsOf(guarantee);
@@ -98,6 +101,7 @@ class RecoveryObserver implements Observer {
       const healed = check && healedCopy(run, periods, check.withinNs);
       const found = healed && (yield* check.continueIn(healed));
       if (found !== undefined) this.#outcomes.set(guarantee, { healed: healed!, found });
+      if (typeof found === "object") return;
     }
   }
 

@@ -87,6 +87,12 @@ export class ProgressJudge {
     return { verdict: isUnplanned ? { reason: verdict.detail, kind: "duration" } : verdict, applicability };
   }
 
+  /** Whether there is a stall that no state of the cluster excuses. */
+  get hasFailed(): boolean {
+    if (this.#found.stall === undefined) return false;
+    return this.#inPeriods === undefined || this.guaranteeVerdict().applicability.type === "applies";
+  }
+
   /** Undefined unless there is a stall which the history alone does not show. */
   copyFailure(): Omit<CopyFailure, "verdict"> | undefined {
     const { suspect, insistence } = this.#found.stall ?? {};
