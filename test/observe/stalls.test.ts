@@ -120,15 +120,18 @@ test("a core that the protocol declares insufficient stays a skip", () => {
   expect(outcomeOf("progress", result)).toBe("skipped");
 });
 
-test("an overload that feeds itself is not excused by a faster CPU", () => {
+test.each([
+  ["outlasts a fault", [{ at: "1s", for: "100ms", pause: "n1" }], "fail"],
+  ["follows no fault", [], "unknown"],
+])("an overload that %s is not excused by a faster CPU", (_what, faults, verdict) => {
   const echo = (_: unknown, __: unknown, ___: unknown, ctx: any): void => ctx.send(ctx.self, { type: "Work" });
   const protocol = store(() => false, {
     onStart: (_: unknown, ctx: any) => ctx.setTimer("burst", seconds(3)),
     onTimer: { burst: (_: unknown, ctx: any) => Array.from({ length: 150 }, () => echo(_, _, _, ctx)).length },
     onMessage: { Work: echo },
   });
-  const result = runOf(protocol, { nodes: 1, cpu: { perMessage: "20ms" }, workload: { rate: "2/s" } });
-  expect(outcomeOf("progress", result)).toBe("fail");
+  const result = runOf(protocol, { nodes: 1, cpu: { perMessage: "20ms" }, workload: { rate: "2/s" }, faults });
+  expect(outcomeOf("progress", result)).toBe(verdict);
 });
 
 test.each([

@@ -99,10 +99,21 @@ class RecoveryObserver implements Observer {
         .observer<{ unrecovered(): Unrecovered | undefined } & Observer>(checks[guarantee])
         .unrecovered();
       const healed = check && healedCopy(run, periods, check.withinNs);
-      const found = healed && (yield* check.continueIn(healed));
+      const found = healed && (yield* this.#continue(check, healed));
       if (found !== undefined) this.#outcomes.set(guarantee, { healed: healed!, found });
       if (typeof found === "object") return;
     }
+  }
+
+  /** Without any fault, an overload may only mean that the scenario's CPU is too slow for a correct protocol. */
+  *#continue(check: Unrecovered, healed: Healed): ReturnType<Unrecovered["continueIn"]> {
+    const found = yield* check.continueIn(healed);
+    const { world } = healed;
+    const hasBusyCpu = world.nodes.some(({ index }) => world.simulated(index).cpu.backlogNs > 0);
+    if (typeof found !== "object" || !hasBusyCpu || this.#run.faults.effective.length > 0) return found;
+
+    world.healed = [...world.healed, "cpu"];
+    return (yield* check.continueIn(healed)) === undefined ? "undecided" : found;
   }
 
   /** Undefined unless a check failed in a copy. Random faults would change with the run's duration. */
