@@ -78,7 +78,7 @@ describe("a client that keeps trying", () => {
     const protocol = store(between(4, 8));
     const shown = runOf(protocol, scenario, runOf(protocol, scenario).evidenceSettings);
 
-    expect(shown.metrics["operations.invoked"]).toBe(3 + 20);
+    expect(shown.metrics["operations.invoked"]).toBe(3 + 22);
     expect([outcomeOf("progress", shown), shown.evidenceSettings]).toEqual(["fail", undefined]);
   });
 });

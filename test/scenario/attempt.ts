@@ -23,7 +23,7 @@ export function attempt(scenario: object, steps: number): Attempt {
     );
     run.advance(steps / 2);
     const halfwayNs = run.virtualTimeNs;
-    const isStuck = run.advance(steps / 2) && run.virtualTimeNs === halfwayNs;
+    const isStuck = run.advance(steps / 2) && !run.isOver && run.virtualTimeNs === halfwayNs;
     const thrown = run.finish().result.violations.find(({ invariant }) => invariant === "handlers return");
     return { wasRejected: false, defect: thrown?.message ?? (isStuck ? "virtual time stands still" : undefined) };
   } catch (error) {

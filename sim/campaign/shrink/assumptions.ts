@@ -3,7 +3,6 @@ import { median } from "../../kernel/distribution.ts";
 import type { AnyProtocol, Shape } from "../../protocol.ts";
 import { baseChecksOf, bundledProtocols } from "../../protocol/invariants/bundled.ts";
 import { settlingTimeOf } from "../../protocol/invariants/settling.ts";
-import { progressDeadlineOf } from "../../scenario/outcome/progress-deadline.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Failure } from "../jobs/job.ts";
 import { readOptions } from "../swarm/written-options.ts";
@@ -11,7 +10,7 @@ import { durationsOf } from "../swarm/timescale.ts";
 import { sectionOf, timeOf, type Fields, type ScenarioData } from "./data.ts";
 import { NEEDS_RECOVERY } from "./fair.ts";
 import type { FoundRun } from "./gate/gate.ts";
-import type { Observation, ObservedOperation } from "./observe.ts";
+import type { Observation } from "./observe.ts";
 
 type Check = (candidate: ScenarioData) => boolean;
 
@@ -40,47 +39,14 @@ export function keepsShortDelays({ original, scenario, target, observation }: Fo
 }
 
 /**
- * Any protocol stalls a client that gives up before it can recover. So the clients keep their patience, and one that
- * still tried shortly before the deadline of `progress` goes on doing so. A mutant is compared with its protocol instead.
+ * Any protocol stalls a client that gives up before it can recover, so the clients keep their patience. They need not
+ * keep trying, because a copy of the run does that. A mutant is compared with its protocol instead.
  */
-export function keepsClientsTrying(
-  { name }: Failure,
-  original: ScenarioData,
-  scenario: Scenario,
-  look: (data: ScenarioData) => Observation | undefined,
-): Check {
-  const withinNs = progressDeadlineOf(scenario);
-  if (name !== "progress" || scenario.mutant !== undefined || withinNs === undefined) return () => true;
-  const { timeout } = scenario.world.workload;
-  const marginNs = Math.min(timeout, withinNs / 4);
+export function keepsClientsPatient({ name }: Failure, original: ScenarioData, { mutant }: Scenario): Check {
+  if (name !== "progress" || mutant !== undefined) return () => true;
   const patienceOf = ({ workload = {} }: ScenarioData): string =>
     JSON.stringify(["timeout", "retry", "target"].map((key) => workload[key]));
-  const clientsOf = ({ faults, operations, failedNs }: Observation) => {
-    // A missed deadline stays a failure, so a fault that follows the stall's start does not move it.
-    const changesNs = faults.flat().flatMap(({ fromNs, untilNs = fromNs }) => [fromNs, untilNs]);
-    const deadlineNs = withinNs + Math.max(0, ...changesNs.filter((changeNs) => changeNs <= failedNs));
-    const isLateTry = ({ atNs, endedNs = Infinity }: ObservedOperation): boolean => {
-      // An operation that is refused at once does not try until its timeout, however long that is.
-      const triesForNs = endedNs - atNs < marginNs ? marginNs : timeout;
-      return atNs + triesForNs >= deadlineNs - marginNs && atNs <= deadlineNs - Math.min(triesForNs, withinNs) / 2;
-    };
-    const countOf = (invoked: readonly ObservedOperation[]): number =>
-      new Set(invoked.map(({ client }) => client)).size;
-    const trying = countOf(operations.filter(isLateTry));
-    const lastTriesNs = new Map(operations.flatMap(({ client, atNs }) => (atNs < deadlineNs ? [[client, atNs]] : [])));
-    const idleNs = deadlineNs - Math.min(...lastTriesNs.values());
-    return { isAnyTrying: trying > 0, quitting: countOf(operations) - trying, idleNs };
-  };
-  const found = clientsOf(look(original)!);
-  return (candidate) => {
-    const seen = patienceOf(candidate) === patienceOf(original) ? look(candidate) : undefined;
-    if (seen === undefined) return false;
-    const { isAnyTrying, quitting, idleNs } = clientsOf(seen);
-    if (found.isAnyTrying && !isAnyTrying) return false;
-
-    // Clients that pause between their tries may miss that moment. None of them may stop any sooner.
-    return quitting === 0 || (quitting <= found.quitting && idleNs <= found.idleNs);
-  };
+  return (candidate) => patienceOf(candidate) === patienceOf(original);
 }
 
 /** A user's option with `weakens` selects the code under test. Unlike a bundled one's, its default may be the bug. */

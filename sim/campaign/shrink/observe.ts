@@ -54,8 +54,6 @@ export interface ObservedOperation {
   readonly id?: number;
   readonly isOk?: boolean;
   readonly atNs: number;
-  /** Undefined if it never ended. */
-  readonly endedNs?: number;
   readonly client: string;
   readonly f: string;
   readonly key: string;
@@ -155,10 +153,8 @@ class Observer implements TraceSink {
     });
   }
 
-  #onEnd({ kind, time, operation: id }: TraceEvent): void {
+  #onEnd({ kind, operation: id }: TraceEvent): void {
     if (kind === "ok") this.succeeded.add(id);
-    const operation = this.operations.get(id);
-    if (operation !== undefined) this.operations.set(id, { ...operation, endedNs: time });
   }
 
   #onSend(event: TraceEvent): void {

@@ -10,7 +10,7 @@
  */
 import { isMonitoringMetric } from "../../metrics/alerts/metrics.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { keepsClientsTrying, keepsLatency, keepsOwnSwitches, keepsShortDelays } from "./assumptions.ts";
+import { keepsClientsPatient, keepsLatency, keepsOwnSwitches, keepsShortDelays } from "./assumptions.ts";
 import { calmWorld, fewerSettings } from "./calm.ts";
 import { scenarioFrom } from "./candidate.ts";
 import { foldedHeals, narrowerClogs } from "./clogs.ts";
@@ -28,7 +28,7 @@ import { fewerNodes, plainerRoles } from "./nodes.ts";
 import { fewerOperations } from "./operations.ts";
 import type { Bench, Pass } from "./pass.ts";
 import { fewerPinnedFaults, fewerPins, likelyOperations, neededPins } from "./pins.ts";
-import { pinAll, rounderPins, withoutPins } from "./pins.ts";
+import { pinAll, rounderPins, untilStall, withoutPins } from "./pins.ts";
 import { asScript, fewerClients, fewerSteps, lastOperations, plainerOperations } from "./script.ts";
 import type { Limit } from "./search.ts";
 import type { Shrinking, ShrinkOptions } from "./shrink.ts";
@@ -87,7 +87,7 @@ export const protocolShrinking: Shrinking = {
     };
   },
 
-  keepsEnd: (original, { target }, scenario, look) => [keepsClientsTrying(target, original, scenario, look)],
+  keepsEnd: (original, { target }, scenario) => [keepsClientsPatient(target, original, scenario)],
 
   mostEvents: (found) => (isRetryStorm(found) ? MAX_STORM_EVENTS : USUAL_EVENTS),
 
@@ -116,7 +116,7 @@ async function runPasses(bench: Bench, { protocols, stopsWhenSmall }: ShrinkOpti
     await run([withoutPins, fewerPins], unpinningShare);
   };
 
-  await run([onlyStory, shorterLongWaits], 1);
+  await run([untilStall, onlyStory, shorterLongWaits], 1);
   await otherSeedsWithoutFaults(bench, load(search.data));
   await run([onlyWhatFails, foldedHeals], 1);
   await pinAndCut(0.45, 0.75);

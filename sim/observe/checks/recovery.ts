@@ -126,7 +126,9 @@ class RecoveryObserver implements Observer {
     if (failure === undefined || scenario.random !== undefined) return undefined;
 
     const heals = failure === ofProgress ? [] : settingsToHeal(world, outcome!.healed.heals);
-    const { insistence, overtimeNs } = failure;
+    // Two more attempts put one beyond the deadline, so that the run shows the stall without a copy.
+    const insistence = failure.insistence && { ...failure.insistence, times: failure.insistence.times + 2 };
+    const overtimeNs = failure.overtimeNs + 2 * (insistence?.every ?? 0);
     const insist = insistence && { path: "workload.insist", value: this.#textOf(insistence) };
     // The other checks need their time too. After the healing, only a client that insists can show `progress`.
     const settlingNs = deadlineIn(scenario.expect, "converged") ?? 0;

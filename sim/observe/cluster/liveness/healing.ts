@@ -59,8 +59,7 @@ export function healedCopy(run: Run, periods: Periods, withinNs = 0, outages = O
   const affectsClient = (kind: string): boolean =>
     world.schedules.struck(kind).some((endpoint) => world.isClient(endpoint));
   // After a command or a damaged disk, `staysLive` may overlook what only a missing node has.
-  const remains = (kind: string): boolean =>
-    !mayHideLoss && outages.includes(kind) && !affectsClient(kind);
+  const remains = (kind: string): boolean => !mayHideLoss && outages.includes(kind) && !affectsClient(kind);
   for (const kind of new Set(run.faults.lasting)) if (!remains(kind)) heal(kind);
   heal("network");
   heal("disk");
