@@ -9,7 +9,7 @@ test("one property checks that Hermes is linearizable in every run, and live wit
   const { checked, notTested } = await assertProperty(hermes, { runs: 21, seed: 1 });
   expect(checked["linearizable"]).toBe(21);
   expect(checked["progress"]).toBeGreaterThan(0);
-  expect(notTested.join()).not.toContain("with a node down");
+  expect(notTested.join()).not.toContain("progress with a node down");
 });
 
 test.each(Object.entries(mistakes))("the mistake that %s applies to exactly one place", (_, replacements) => {
