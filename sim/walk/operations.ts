@@ -16,6 +16,8 @@ interface Setup {
   readonly topology: Topology;
   readonly workload: WorkloadConfig;
   readonly keys: readonly string[];
+  /** True in a hunt, whose checks may rely on that. */
+  readonly hasUniqueValues?: boolean;
 }
 
 export interface Candidate {
@@ -36,9 +38,8 @@ type Steps = NonNullable<ScriptedOperation["steps"]>;
 /** `client` counts from 0. `fresh` is a number that no operation has written yet. */
 export function candidatesOf(setup: Setup, client: number, earlier: readonly Earlier[], fresh: number): Candidate[] {
   const { script, members, operations, transactions } = setup.workload;
-  // `explore.values` is a fixed list of arguments to try. It is only for the explorer, because a hunt's checks may
-  // rely on unique values.
-  const declaredValues = setup.topology.protocol.explore?.values;
+  // `explore.values` is a fixed list of arguments to try.
+  const declaredValues = setup.hasUniqueValues ? undefined : setup.topology.protocol.explore?.values;
   const candidatesOnKey = (f: string, key: string): Candidate[] => {
     const earlierOnKey = earlier.filter((operation) => operation.key === key);
     const usesDeclared = declaredValues !== undefined && usualValue(f) === undefined;

@@ -43,7 +43,7 @@ export interface UndecidedRuns {
 /** What a journal knows of its hunt, without loading the scenario or the protocol. */
 export interface RecordedHunt {
   readonly protocol: string;
-  readonly plan: Pick<CampaignPlan, "swarm" | "written">;
+  readonly plan: Pick<CampaignPlan, "swarm" | "written" | "continuesSchedule">;
   /** The user asked for runs without faults. */
   readonly isFaultFree?: boolean | undefined;
 }
@@ -108,7 +108,7 @@ function undecidedEntries(hunt: RecordedHunt, report: HuntReport): Entry[] {
 const NO_PROOF = "so the runs do not show that";
 
 /** The reasons why the absence of failures would mean nothing. */
-function missingEvidence({ protocol, isFaultFree }: RecordedHunt, report: HuntReport): Entry[] {
+function missingEvidence({ protocol, isFaultFree, plan }: RecordedHunt, report: HuntReport): Entry[] {
   const { runs, checked, invariantGaps = [], operations, outages, unfinished, faults, outcomes } = report;
   const isServices = protocol === SERVICES;
   const entries: Entry[] = [];
@@ -153,7 +153,7 @@ function missingEvidence({ protocol, isFaultFree }: RecordedHunt, report: HuntRe
 
   const hadNoFault = outcomes.pass + outcomes.unknown > 0 && Object.keys(faults).every((kind) => kind === "heal");
   // Services that never answer have not started, and neither have the faults.
-  if (hadNoFault && !isFaultFree && !(isServices && hasNoResponse)) {
+  if (hadNoFault && !isFaultFree && !plan.continuesSchedule && !(isServices && hasNoResponse)) {
     const remedy = isServices
       ? "Faults start only after the services and the test's `setup`, and some runs have none, so try more runs."
       : "Check that `nodes` under `random` matches nodes of this protocol, or try more runs.";

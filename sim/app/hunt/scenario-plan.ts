@@ -27,6 +27,8 @@ import { overridesForRounds } from "./rounds.ts";
 import { plannedModules, type LoadedScenario } from "../load/loaded.ts";
 import type { Source } from "../../scenario/load.ts";
 import { slugOf } from "../../text/slug.ts";
+import { DELAYS } from "../../campaign/walks/cluster.ts";
+import { excludes } from "../../scenario/contract/assumptions.ts";
 import { withDropped } from "../../campaign/checks/plan.ts";
 
 export interface PlannedHunt {
@@ -78,6 +80,8 @@ export function planScenarioHunt(
   const { scenario, registry } = loaded;
   const document = documentOf(source, loaded, target);
   const asWritten = document.text;
+  if (scenario.world.schedule !== undefined) return planScheduleHunt(asWritten, source.file, loaded, target);
+
   const writtenLoad = document.yaml.toJS() as WrittenLoad;
   assumeBootFilesSynced(document, scenario);
   applyOverrides(document, overridesForRounds(scenario, document.yaml.hasIn(["workload", "script"]), target.rounds));
@@ -120,6 +124,24 @@ export function planScenarioHunt(
   const slug = slugFor(loaded);
   const fix = scenario.incident?.cured;
   return { plan, firstSeed, scenario: first, loaded, registry, leftOut, notAsked, unmet, slug, fix };
+}
+
+/** A schedule has no room for random faults. Walks go on from its end instead (`campaign/search/onward.ts`). */
+function planScheduleHunt(text: string, file: string, loaded: LoadedScenario, target: HuntTarget): PlannedHunt {
+  const { scenario, registry } = loaded;
+  const delay = DELAYS.find((kind) => excludes(scenario.protocol, kind));
+  if (delay !== undefined) {
+    throw new UsageError(
+      `cannot go on from the schedule of ${file}: ${scenario.protocolName} excludes the fault \`${delay}\``,
+      "Walks delay messages. Describe the situation with `faults` and `workload.script` instead.",
+    );
+  }
+
+  const { mutant, mostEvents, budget } = target;
+  const settings = { text, file, mutant, overrides: [], mostEvents, budget, ...plannedModules(loaded) };
+  const plan: CampaignPlan = { ...settings, given: loaded.inputDigest?.(), continuesSchedule: true };
+  const omissions = { leftOut: [], notAsked: [], unmet: { needs: {}, asks: [] } };
+  return { plan, firstSeed: scenario.world.seed, scenario, loaded, registry, ...omissions, slug: slugFor(loaded) };
 }
 
 /** The turns count from the file's seed and not from `--seed`, so that a seed is the same run in every hunt. */

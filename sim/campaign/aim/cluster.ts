@@ -15,6 +15,7 @@ import { stageOf } from "../swarm/faults/stage.ts";
 import { generateBase, type Generation } from "../swarm/generate.ts";
 import { faultsEndMs } from "../swarm/swarm-run.ts";
 import { scriptItemOf, withActions, WORKLOAD_TIMES, type WalkOperation } from "./actions.ts";
+import { randomPrefix, type Situation } from "./situation.ts";
 import { unlessExcluded } from "../../scenario/contract/assumptions.ts";
 
 export interface AimedClient {
@@ -24,9 +25,15 @@ export interface AimedClient {
   readonly operations: WorkloadConfig["operations"];
 }
 
+export interface AimedGeneration extends Generation {
+  readonly situation?: Situation | undefined;
+}
+
 export interface AimedCluster {
+  /** Set if its walks go on from the user's scenario. */
+  readonly situation: Situation | undefined;
   readonly context: RunContext;
-  /** Its `faults` are those of the protocol's own actions. They keep their times, and a walk acts around them. */
+  /** Its `faults` are those of the protocol's own actions, or of the situation. They keep their times, and a walk acts around them. */
   readonly base: SwarmData;
   readonly ownFaultsUntilNs: number;
   /** A loaded scenario of the cluster, and the world in which a walk starts. */
@@ -63,9 +70,20 @@ const COMMANDS_SHARE = 0.6;
 const END = { ofWalks: "100d", ofTemplate: "101d" };
 const ONLY_INVARIANTS = { expect: { invariants: true } };
 
-export function aimedCluster(generation: Generation, seed: number, dice: Dice, load: LoadData): AimedCluster {
+type Foundation = Pick<AimedCluster, "context" | "base" | "situation"> & { readonly generated: SwarmData };
+
+/** The settings of a cluster, and the faults that all of its walks have. */
+function foundationOf(generation: AimedGeneration, seed: number, dice: Dice): Foundation {
   const walkGeneration = forWalks(generation, dice);
   const { context, base: generated } = generateBase(walkGeneration, seed, 0);
+
+  const written = generation.situation;
+  if (written !== undefined) {
+    const { settings, faults } = written;
+    const base = { ...settings, ...(faults.length > 0 && { faults }) };
+    return { context, generated: settings, base, situation: randomPrefix(written, dice) };
+  }
+
   // A protocol that lists values for its options wrote its actions for those, and its defaults may not survive them.
   const choseDefaults = walkGeneration.defaultOptions === true && generation.defaultOptions !== true;
   const takesActions = !choseDefaults || context.swarm.options === undefined;
@@ -74,6 +92,12 @@ export function aimedCluster(generation: Generation, seed: number, dice: Dice, l
     ? withPlainEnvironment(context, generated, dice)
     : withoutLoss(context, generated);
   const base = { ...omit(plain, ["faults", "duration"]), ...(ownFaults.length > 0 && { faults: ownFaults }) };
+  return { context, generated, base, situation: undefined };
+}
+
+export function aimedCluster(generation: AimedGeneration, seed: number, dice: Dice, load: LoadData): AimedCluster {
+  const { context, generated, base, situation } = foundationOf(generation, seed, dice);
+  const ownFaults = base.faults ?? [];
 
   const untimed = generated.workload && { workload: omit(generated.workload, WORKLOAD_TIMES) };
   const { workload } = load({ ...omit(base, ["faults"]), ...untimed, ...ONLY_INVARIANTS, duration: "1d" }).world;
@@ -87,22 +111,27 @@ export function aimedCluster(generation: Generation, seed: number, dice: Dice, l
 
   // The template has the commands and an operation of each client, so that its world has their endpoints.
   const lateCommands = commands.map((item) => ({ at: END.ofWalks, for: "1s", ...item }));
-  const script = clients.map((client) => scriptItemOf(0, firstOperationOf(client, workload), client.name));
+  const written = situation?.script ?? [];
+  const firstOperations = clients.map((client) => scriptItemOf(0, firstOperationOf(client, workload), client.name));
+  const script = written.length > 0 ? written : firstOperations;
   const template = load({ ...withActions(base, lateCommands, script), ...ONLY_INVARIANTS, duration: END.ofTemplate });
   const { world } = template;
+  const ownScript = world.workload.script?.slice(0, written.length);
+  const numberedKeys = Array.from({ length: Math.min(MAX_KEYS, workload.keys.count) }, (_, index) => `k${index + 1}`);
 
   return {
+    situation,
     context,
     base,
     ownFaultsUntilNs: ms(faultsEndMs({ faults: ownFaults })),
     template,
-    config: { ...world, workload: { ...world.workload, ...(script.length > 0 && { script: [] }) } },
+    config: { ...world, workload: { ...world.workload, ...(script.length > 0 && { script: ownScript }) } },
     workload,
     nodes: context.nodes,
     clientNames: everyClient.map(({ name }) => name),
     clients,
     programs: stage.scene.programs?.length ? everyClient.map(({ name }) => name) : [],
-    keys: Array.from({ length: Math.min(MAX_KEYS, workload.keys.count) }, (_, index) => `k${index + 1}`),
+    keys: situation?.keys.length ? situation.keys : numberedKeys,
     commands: commands.map((item, index) => ({ item, config: world.faults[index]! })),
     timescaleNs: ms(context.timescaleMs),
     hopNs: Math.ceil(3 * Math.max(median(world.network.latency), median(world.disk.sync), 1_000)),

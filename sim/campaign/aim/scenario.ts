@@ -36,7 +36,7 @@ export function scenarioOfWalk(walk: AimedWalk, checks: AimedChecks, suspicion?:
   const hasFinalReads = suspicion === undefined && finalAfterMs !== undefined;
   const final = hasFinalReads && { final: { after: formatDuration(timeout + catchUpNs + ms(finalAfterMs)) } };
 
-  const data = withActions(cluster.base, faults, scriptOf(walk));
+  const data = withActions(cluster.base, faults, [...(cluster.situation?.script ?? []), ...scriptOf(walk)]);
   const workload = data.workload && {
     workload: workloadOf(data.workload, { until: formatDuration(untilNs), ...final }),
   };

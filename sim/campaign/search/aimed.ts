@@ -2,6 +2,7 @@
 import { ms } from "../../kernel/time.ts";
 import { loadFor } from "../../scenario/load.ts";
 import { takeAimedWalks, type AimedSlice } from "../aim/slice.ts";
+import { describesSituation } from "../aim/situation.ts";
 import { writtenGeneration } from "../aim/written.ts";
 import { coveredKey, namedKeys } from "../coverage/covered.ts";
 import type { CampaignPlan } from "../jobs/job.ts";
@@ -33,7 +34,7 @@ function conflictingSetting(plan: CampaignPlan): string | undefined {
   if (setting !== undefined || plan.swarm !== undefined) return setting;
 
   const { faults = [], workload = {} } = statedIn(plan);
-  if ("script" in workload) return "workload.script";
+  if ("script" in workload && !describesSituation(statedIn(plan))) return "workload.script";
   return faults.some((fault) => "random" in fault && !isUnrestricted(fault)) ? "random" : undefined;
 }
 
@@ -47,7 +48,7 @@ function dependsOnTime({ scenario, timers, readsClock }: Watched, { swarm }: Cam
 }
 
 function stepsFor(plan: CampaignPlan, watched: Watched): number {
-  const ofWalks = plan.walks === undefined ? 0 : STEPS.ofWalks;
+  const ofWalks = plan.walks !== undefined || describesSituation(statedIn(plan)) ? STEPS.ofWalks : 0;
   const searchesTime = plan.longFaults !== undefined && dependsOnTime(watched, plan);
   return ofWalks + (searchesTime ? STEPS.ofTime : 0);
 }

@@ -6,7 +6,7 @@ import type { RunContext } from "./context.ts";
 /** An outage stays below this share of a duration that is declared with `weakens`. */
 const BELOW_OPTION = 0.95;
 /** In timescales: the longest outage if the protocol excludes `longFaults`. */
-const SHORT_OUTAGE = 16;
+export const SHORT_OUTAGE = 16;
 
 /** In nanoseconds. A bound that the protocol does not declare is Infinity. */
 export interface TimeAllowance {

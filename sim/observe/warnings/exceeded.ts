@@ -30,8 +30,10 @@ export function exceededAssumptions(run: Run, { violations }: RunResult): Remark
   const outages = faults.filter(({ kind }) => OUTAGES.includes(kind) || hasEffect(kind, "partition"));
   // A node that stays down never acts on what it has missed.
   const lengthsNs = outages.map(({ fromNs, untilNs }) => untilNs - fromNs).filter(Number.isFinite);
+  // A schedule has no true time, so clocks that advance together have no error.
+  const clocksAgree = world.schedule?.every((step) => step.type !== "advance" || step.node === undefined);
   const bounds = [
-    { name: "clockError", boundMs: clockErrorMs, reachedNs: () => largestClockErrorNs(run) },
+    { name: "clockError", boundMs: clockErrorMs, reachedNs: () => (clocksAgree ? 0 : largestClockErrorNs(run)) },
     { name: "outage", boundMs: outageMs, reachedNs: () => Math.max(0, ...lengthsNs) },
   ];
   for (const { name, boundMs, reachedNs } of bounds) {

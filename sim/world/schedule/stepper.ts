@@ -113,17 +113,24 @@ export class Stepper {
     this.#finish.step(isLast, () => this.#takeOldest(isMessageOrSync), this.#pendingAskTimers());
   }
 
-  #pendingAskTimers(): DelayedAction[] {
-    const timers: DelayedAction[] = [];
-    for (const event of this.#held.events) {
-      if (event.type !== "impatience" && event.type !== "retry") continue;
-      if (this.#world.processOf(event.client)?.isUp !== true) continue;
+  /** The timers of `ctx.ask` that a step can fire. */
+  get askTimers(): (TimerName & { readonly node: string })[] {
+    return this.#held.events.flatMap((event) => {
+      if (event.type !== "impatience" && event.type !== "retry") return [];
+      if (this.#world.processOf(event.client)?.isUp !== true) return [];
+      return {
+        node: this.#world.topology.nameOf(event.client),
+        name: askTimers[event.type],
+        key: String(event.operation),
+      };
+    });
+  }
 
-      const name = askTimers[event.type];
-      const key = String(event.operation);
-      timers.push({ name: `${event.client} ${name} ${key}`, perform: () => this.#fire(event.client, { name, key }) });
-    }
-    return timers;
+  #pendingAskTimers(): DelayedAction[] {
+    return this.askTimers.map((timer) => {
+      const endpoint = this.#world.endpoint(timer.node);
+      return { name: `${endpoint} ${timer.name} ${timer.key}`, perform: () => this.#fire(endpoint, timer) };
+    });
   }
 
   #assert({ nodes, state: expected }: StepOf<"assert">, index: number): void {
