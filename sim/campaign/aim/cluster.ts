@@ -15,6 +15,7 @@ import { stageOf } from "../swarm/faults/stage.ts";
 import { generateBase, type Generation } from "../swarm/generate.ts";
 import { faultsEndMs } from "../swarm/swarm-run.ts";
 import { scriptItemOf, withActions, WORKLOAD_TIMES, type WalkOperation } from "./actions.ts";
+import { smallestPartRoles } from "./bundled-parts.ts";
 import { randomPrefix, type Situation } from "./situation.ts";
 import { unlessExcluded } from "../../scenario/contract/assumptions.ts";
 
@@ -146,6 +147,7 @@ function forWalks(generation: Generation, dice: Dice): Generation {
   const prefers = {
     clocks: "faults only",
     nodes: dice.pick([...sizes, undefined]),
+    ...smallestPartRoles(generation.protocol),
     clients: dice.pick([2, 3, 5]),
     keys: dice.pick([1, 1, 2]),
     ...(dice.chance(PLAIN_SHARE) && { target: "any", retry: "retry", fifo: false }),

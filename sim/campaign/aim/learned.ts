@@ -3,6 +3,8 @@ import { ms, seconds } from "../../kernel/time.ts";
 import { ln } from "../../kernel/math.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { variantOf } from "../../protocol/invariants/bundled.ts";
+import { bundledNamesOf } from "./bundled-parts.ts";
+import type { HandlerCall } from "./signatures.ts";
 
 export const DAY_NS = seconds(86_400);
 /** The longest wait. It outlasts a month, and three of them fit into virtual time. */
@@ -11,6 +13,8 @@ export const LONGEST_WAIT_NS = 33 * DAY_NS;
 const LN_OF_SIMILAR = ln(1.4);
 /** A message or timer that a variant adds to its base is so many times more likely to be the target. */
 const ADDED_WEIGHT = 4;
+/** A handler or message of a bundled part counts as occurring so many more times in each walk, so it is never rare. */
+const BUNDLED_PER_WALK = 200;
 
 export class Learned {
   readsClock = false;
@@ -27,10 +31,12 @@ export class Learned {
   /** How often handlers had each signature. */
   readonly #signatureCounts = new Map<number, number>();
   readonly #addedNames: ReadonlySet<string>;
+  readonly #bundledNames: ReadonlySet<string>;
 
   constructor(protocol: AnyProtocol) {
     const inherited = handlerNamesOf(variantOf(protocol) ?? protocol);
     this.#addedNames = new Set(handlerNamesOf(protocol).filter((name) => !inherited.includes(name)));
+    this.#bundledNames = bundledNamesOf(protocol);
   }
 
   addDuration(durationNs: number): void {
@@ -52,17 +58,22 @@ export class Learned {
     this.#nameCounts.set(name, (this.#nameCounts.get(name) ?? 0) + 1);
   }
 
-  /** Returns how often a walk has it, on average. */
-  countSignature(signature: number): number {
+  /** Whether a message, a timer or a field belongs to an unchanged bundled part, in any of its instances. */
+  isBundled(name: string): boolean {
+    return this.#bundledNames.size > 0 && this.#bundledNames.has(name.replace(/-\d+\//, "/"));
+  }
+
+  /** Returns how often a walk has its signature, on average. What a bundled part does counts as routine. */
+  countCall({ signature, inputName }: HandlerCall): number {
     const count = (this.#signatureCounts.get(signature) ?? 0) + 1;
     this.#signatureCounts.set(signature, count);
-    return count / this.walks;
+    return count / this.walks + (this.isBundled(inputName) ? BUNDLED_PER_WALK : 0);
   }
 
   /** The distinct names, weighted so that rare ones are preferred: their code has had the least testing. */
   byRarity(names: readonly string[]): { item: string; weight: number }[] {
     return [...new Set(names)].map((name) => {
-      const perWalk = (this.#nameCounts.get(name) ?? 0) / this.walks;
+      const perWalk = (this.#nameCounts.get(name) ?? 0) / this.walks + (this.isBundled(name) ? BUNDLED_PER_WALK : 0);
       return { item: name, weight: (this.#addedNames.has(name) ? ADDED_WEIGHT : 1) / Math.sqrt(4 + perWalk) };
     });
   }

@@ -1,12 +1,14 @@
 /**
  * The table of moves. A move is what an aimed walk does at a moment. To add a kind of fault, add a row that passes it to
  * `walker.begin`, written as in a scenario. That function refuses what the protocol does not claim to survive.
+ * `forgetting.ts` has no row, because it continues a copy of a walk.
  */
 import type { Walker } from "../walker.ts";
 import { moveClocks, repeatInstant, restartWithJump } from "./clocks.ts";
 import { crashWhileSending, interrupt } from "./interruptions.ts";
 import { failovers } from "./failovers.ts";
 import { lateMessage } from "./late-message.ts";
+import { longestOutages } from "./longest-outages.ts";
 import { copyMessage, dropMessage, holdMessage, isolate, onLinks, partition } from "./network.ts";
 import { bounce, command, crash, heal, losePower, onNode, pause } from "./nodes.ts";
 import { staleLeader } from "./stale-leader.ts";
@@ -16,6 +18,8 @@ export interface Move {
   readonly weight: number;
   /** The share of walks that use it, if it should be in most. */
   readonly share?: number;
+  /** The share of walks that consist of this move alone. It is for one that needs the protocol's whole allowance. */
+  readonly aloneShare?: number;
   /** Default: always. */
   isPossible?(walker: Walker): boolean;
   /** False if it did nothing. */
@@ -26,6 +30,7 @@ const hasClients = ({ cluster }: Walker): boolean => cluster.clients.length > 0;
 const hasPeers = ({ cluster }: Walker): boolean => cluster.nodes.length > 1;
 const hasDatagrams = ({ cluster }: Walker): boolean => cluster.hasDatagrams;
 const movesClocks = ({ limits }: Walker): boolean => limits.jumpNs > 0;
+const hasOutageBound = ({ limits }: Walker): boolean => limits.outageNs !== Infinity;
 const handlesDiskErrors = ({ cluster }: Walker): boolean => cluster.template.protocol.onDiskError !== undefined;
 const hasShutdown = ({ cluster }: Walker): boolean => cluster.template.protocol.shutdown !== undefined;
 
@@ -62,4 +67,5 @@ export const MOVES: { readonly [name: string]: Move } = {
   staleLeader: { weight: 1.2, make: staleLeader, isPossible: hasPeers },
   lateMessage: { weight: 1.2, make: lateMessage, isPossible: hasPeers },
   failovers: { weight: 1.5, make: failovers, isPossible: ({ cluster }) => cluster.nodes.length > 2 },
+  longestOutages: { weight: 0, aloneShare: 0.15, make: longestOutages, isPossible: hasOutageBound },
 };
