@@ -1,5 +1,5 @@
 /**
- * The worst case of a bound on outages: several nodes are out for the full length, one after another.
+ * The worst case of a bound on each node's outages: several nodes are out for the full length, one after another.
  *
  *     update ── n1 ├─ update ──── the longest outage ─┤
  *                                               n2  ├──── the longest outage ────┤ ── survey
@@ -20,7 +20,7 @@ const SAMPLE_STEPS = 100;
 const SPARE_NS = us(400);
 
 export function longestOutages(walker: Walker): boolean {
-  const { dice, walk, cluster, limits } = walker;
+  const { dice, walk, cluster } = walker;
   waitUntilServing(walker);
   const updateAt = updatesOf(walker, dice.pick(cluster.keys));
   updateAt(dice.pick(walk.world.serving));
@@ -29,7 +29,7 @@ export function longestOutages(walker: Walker): boolean {
   const { lastResponder } = walk.signatures;
   const leaders = lastResponder !== undefined && dice.chance(0.4) ? [lastResponder] : [];
   const nodes = [...new Set([...leaders, ...dice.shuffle([...cluster.nodes.keys()])])];
-  const victims = nodes.slice(0, limits.outagesMayOverlap ? dice.pick([1, 2, 2, 2, 3]) : 1);
+  const victims = nodes.slice(0, dice.pick([1, 2, 2, 2, 3]));
 
   for (const node of victims) {
     const name = cluster.nodes[node]!;

@@ -30,7 +30,7 @@ const hasClients = ({ cluster }: Walker): boolean => cluster.clients.length > 0;
 const hasPeers = ({ cluster }: Walker): boolean => cluster.nodes.length > 1;
 const hasDatagrams = ({ cluster }: Walker): boolean => cluster.hasDatagrams;
 const movesClocks = ({ limits }: Walker): boolean => limits.jumpNs > 0;
-const hasOutageBound = ({ limits }: Walker): boolean => limits.outageNs !== Infinity;
+const boundsEachNode = ({ limits }: Walker): boolean => limits.outagesMayOverlap && limits.outageNs !== Infinity;
 const handlesDiskErrors = ({ cluster }: Walker): boolean => cluster.template.protocol.onDiskError !== undefined;
 const hasShutdown = ({ cluster }: Walker): boolean => cluster.template.protocol.shutdown !== undefined;
 
@@ -67,5 +67,5 @@ export const MOVES: { readonly [name: string]: Move } = {
   staleLeader: { weight: 1.2, make: staleLeader, isPossible: hasPeers },
   lateMessage: { weight: 1.2, make: lateMessage, isPossible: hasPeers },
   failovers: { weight: 1.5, make: failovers, isPossible: ({ cluster }) => cluster.nodes.length > 2 },
-  longestOutages: { weight: 0, aloneShare: 0.15, make: longestOutages, isPossible: hasOutageBound },
+  longestOutages: { weight: 0, aloneShare: 0.4, make: longestOutages, isPossible: boundsEachNode },
 };
