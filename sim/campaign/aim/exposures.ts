@@ -28,14 +28,16 @@ export interface Exposure {
 /** The exposures with one cause and one signature. */
 interface ExposureKind {
   readonly cause: string;
-  /** A random one of those that have occurred since the last try. */
-  sample: Exposure | undefined;
+  /** Those that were copied, and have not been continued. */
+  readonly samples: Exposure[];
   occurrences: number;
   tries: number;
 }
 
 /** A kind gets so many tries in a slice, so that a protocol with few of them loses few steps. */
-const MAX_TRIES = 8;
+const MAX_TRIES = 16;
+/** Up to so many in an average walk, every exposure of a kind is copied: only its later sends show which one matters. */
+const RARE_PER_WALK = 3;
 /** A stalled sync makes sends possible that the original did not have, so its weight cannot come from those. */
 const UNSYNCED_WEIGHT = 0.5;
 
@@ -85,7 +87,7 @@ export class Exposures {
       nodes[call.node] = { unsaved, written, open };
 
       // Fields that change together are mostly lost together, and one copy can be continued only once.
-      const chosen = fields.filter((field) => this.#wantsSample(call, field));
+      const chosen = fields.filter((field) => this.#wantsSample(call, field, learned.walks));
       if (chosen.length === 0) return;
       walk.afterThisStep(() => {
         const exposure = this.#sample(walk, call, this.#dice.pick(chosen));
@@ -98,33 +100,34 @@ export class Exposures {
 
   /** Removes a sample. It prefers what few walks reach, and what has had few tries. Undefined if none is worth a try. */
   take(): Exposure | undefined {
-    const kinds = [...this.#kinds.values()].filter(({ sample }) => sample !== undefined && weightOf(sample) > 0);
+    for (const { samples } of this.#kinds.values()) samples.sort((a, b) => weightOf(a) - weightOf(b));
+    const bestWeightOf = ({ samples }: ExposureKind): number => (samples.length > 0 ? weightOf(samples.at(-1)!) : 0);
+    const kinds = [...this.#kinds.values()].filter((kind) => kind.tries < MAX_TRIES && bestWeightOf(kind) > 0);
     if (kinds.length === 0) return undefined;
 
     const weighted = kinds.map((item) => {
       const siblings = kinds.filter(({ cause }) => cause === item.cause).length;
-      return { item, weight: weightOf(item.sample!) / Math.sqrt(siblings * item.occurrences * (1 + item.tries)) };
+      return { item, weight: bestWeightOf(item) / Math.sqrt(siblings * item.occurrences * (1 + item.tries)) };
     });
     const kind = this.#dice.weigh(weighted);
-    const { sample } = kind;
-    kind.sample = undefined;
     kind.tries += 1;
-    return sample;
+    return kind.samples.pop();
   }
 
   #kindOf({ inputName, signature }: HandlerCall, field: string | undefined): ExposureKind {
     // A protocol may compute names such as `retry-17`.
     const cause = `${inputName.replace(/\d+/g, "")} ${field}`;
-    const kind = this.#kinds.get(`${cause} ${signature}`) ?? { cause, sample: undefined, occurrences: 0, tries: 0 };
+    const kind = this.#kinds.get(`${cause} ${signature}`) ?? { cause, samples: [], occurrences: 0, tries: 0 };
     this.#kinds.set(`${cause} ${signature}`, kind);
     return kind;
   }
 
-  /** Counts an occurrence. Each is equally likely to be the sample that stays. */
-  #wantsSample(call: HandlerCall, field: string | undefined): boolean {
+  /** Counts an occurrence. A frequent kind is mostly copied only to replace a sample that was continued. */
+  #wantsSample(call: HandlerCall, field: string | undefined, walks: number): boolean {
     const kind = this.#kindOf(call, field);
     kind.occurrences += 1;
-    return kind.tries < MAX_TRIES && (kind.sample === undefined || this.#dice.chance(1 / kind.occurrences));
+    const rarity = (RARE_PER_WALK * walks) / kind.occurrences;
+    return kind.tries < MAX_TRIES && (kind.samples.length === 0 || this.#dice.chance(rarity * rarity));
   }
 
   /** Undefined if the walk can have no fault now. */
@@ -136,7 +139,7 @@ export class Exposures {
 
     this.copies += 1;
     const exposure = { walk: original.copy(), call, field, sends: new Map() };
-    this.#kindOf(call, field).sample = exposure;
+    this.#kindOf(call, field).samples.push(exposure);
     return exposure;
   }
 }
