@@ -37,7 +37,7 @@ interface ExposureKind {
 /** A kind gets so many tries in a slice, so that a protocol with few of them loses few steps. */
 const MAX_TRIES = 16;
 /** Up to so many in an average walk, every exposure of a kind is copied: only its later sends show which one matters. */
-const RARE_PER_WALK = 3;
+const RARE_PER_WALK = 2;
 /** A stalled sync makes sends possible that the original did not have, so its weight cannot come from those. */
 const UNSYNCED_WEIGHT = 0.5;
 
@@ -57,6 +57,7 @@ export class Exposures {
   copies = 0;
   readonly #dice: Dice;
   readonly #kinds = new Map<string, ExposureKind>();
+  #watchedWalks = 0;
 
   constructor(dice: Dice) {
     this.#dice = dice;
@@ -65,6 +66,7 @@ export class Exposures {
   /** Samples the exposures of a walk that has not begun. */
   watch(walker: Walker): void {
     const { walk, cluster, learned } = walker;
+    this.#watchedWalks += 1;
     // By node: what its last handler left, and the samples whose field is still unsaved.
     const nodes = cluster.nodes.map(() => ({ unsaved: [] as readonly string[], written: 0, open: [] as Exposure[] }));
 
@@ -87,7 +89,7 @@ export class Exposures {
       nodes[call.node] = { unsaved, written, open };
 
       // Fields that change together are mostly lost together, and one copy can be continued only once.
-      const chosen = fields.filter((field) => this.#wantsSample(call, field, learned.walks));
+      const chosen = fields.filter((field) => this.#wantsSample(call, field));
       if (chosen.length === 0) return;
       walk.afterThisStep(() => {
         const exposure = this.#sample(walk, call, this.#dice.pick(chosen));
@@ -106,8 +108,9 @@ export class Exposures {
     if (kinds.length === 0) return undefined;
 
     const weighted = kinds.map((item) => {
-      const siblings = kinds.filter(({ cause }) => cause === item.cause).length;
-      return { item, weight: bestWeightOf(item) / Math.sqrt(siblings * item.occurrences * (1 + item.tries)) };
+      const siblings = kinds.filter(({ cause }) => cause === item.cause);
+      const occurrences = siblings.reduce((sum, sibling) => sum + sibling.occurrences, 0);
+      return { item, weight: bestWeightOf(item) / (occurrences * Math.sqrt(siblings.length * (1 + item.tries))) };
     });
     const kind = this.#dice.weigh(weighted);
     kind.tries += 1;
@@ -123,10 +126,10 @@ export class Exposures {
   }
 
   /** Counts an occurrence. A frequent kind is mostly copied only to replace a sample that was continued. */
-  #wantsSample(call: HandlerCall, field: string | undefined, walks: number): boolean {
+  #wantsSample(call: HandlerCall, field: string | undefined): boolean {
     const kind = this.#kindOf(call, field);
     kind.occurrences += 1;
-    const rarity = (RARE_PER_WALK * walks) / kind.occurrences;
+    const rarity = (RARE_PER_WALK * this.#watchedWalks) / kind.occurrences;
     return kind.tries < MAX_TRIES && (kind.samples.length === 0 || this.#dice.chance(rarity * rarity));
   }
 

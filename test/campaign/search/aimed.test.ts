@@ -46,6 +46,21 @@ test.each(["scheduler", "lock"])(
   120_000,
 );
 
+test.each([
+  ["heartbeat", "a follower that forgets what it acknowledged"],
+  ["two-outages", "the longest outages of two nodes in a row"],
+])(
+  "%s.ts is found: it needs %s",
+  async (bug) => {
+    const { cwd, fix } = projectWith(bug);
+    const { failures } = await hunt(cwd, "./model.ts", "--runs", "40");
+
+    fix();
+    expect((await splitbrain(["run", failures[0]!.scenario!, "--no-trace"], { cwd })).code).toBe(0);
+  },
+  120_000,
+);
+
 test("a scenario's hunt takes aimed walks, or says which setting rules them out", async () => {
   const { cwd } = projectWith("scheduler");
   writeFileSync(join(cwd, "free.yaml"), "protocol: ./model.ts\nduration: 2s\n");
