@@ -23,10 +23,11 @@ test("only sim/run constructs a run", () => {
   expect(own.filter(outside("sim/run/"))).toEqual([]);
 });
 
-test("a world without a run only continues or boots one, or belongs to an aimed walk or the live cluster", () => {
+test("a world without a run only continues or boots one, or belongs to a walk or the live cluster", () => {
   expect(using(/\bnew World\(/).filter(outside("viz/live/"))).toEqual([
     "sim/campaign/aim/walk.ts",
     "sim/campaign/swarm/liveness/tolerance.ts",
+    "sim/campaign/walks/onward/onward-walk.ts",
     "sim/diagnose/calls/rerun.ts",
     "sim/diagnose/spread/history.ts",
     "sim/observe/clients/pending.ts",

@@ -54,10 +54,12 @@ const slowServer: AnyProtocol = {
 };
 
 const SCRIPT = "workload: { script: [{ at: 1s, client: c1, write: k1, value: 1 }] }";
+/** Aimed walks cannot go on from a script beside a fault without a fixed time. */
+const FAULTS = "faults: [{ random: {} }, { at: 1ms..2ms, for: 1ms, slow: { nodes: n1, by: 1ms } }]";
 const scenario = (rest: string): Partial<CampaignPlan> => ({
   swarm: undefined,
   walks: undefined,
-  text: `version: 2\nprotocol: custom\nnodes: 2\nduration: 3s\nfaults: [{ random: {} }]\n${rest}`,
+  text: `version: 2\nprotocol: custom\nnodes: 2\nduration: 3s\n${FAULTS}\n${rest}`,
 });
 
 function finds(protocol: AnyProtocol, change: Partial<CampaignPlan>, firstSeed: number, runs: number): boolean {
