@@ -11,22 +11,24 @@ import type { Running } from "../observe/judge.ts";
 import type { RunResult } from "../result/result.ts";
 import type { Override } from "../scenario/reading/overrides.ts";
 import type { Scenario } from "../scenario/scenario.ts";
-import type { CampaignPlan, Failure, Outcome } from "./jobs/job.ts";
+import type { CampaignPlan, Failure, HuntSetup, Outcome } from "./jobs/job.ts";
 import type { Shrinking } from "./shrink/shrink.ts";
 import type { Run } from "../run/run.ts";
 import type { TraceSink } from "../trace/event.ts";
-import type { SearchRow } from "./search/search.ts";
+import type { Proposer } from "./search/proposer.ts";
 import type { Hosting } from "../run/subject.ts";
 
-/** Watches a run of a hunt, and adds to its outcome what the subject's `searches` need. */
+/** Watches a run of a hunt, and adds to its outcome what the subject's `proposer` needs. */
 export interface RunProfiler extends TraceSink {
   finish(run: Run, result: RunResult): Partial<Outcome>;
 }
 
 export interface Hunting {
   profiler?(scenario: Scenario): RunProfiler;
-  /** The rows that follow the seed's own scenario, in place of those for protocols. */
-  readonly searches?: readonly SearchRow[];
+  /** It follows the seed's own scenario, in place of the proposers for protocols. */
+  readonly proposer?: Proposer;
+  /** The fields that it adds to an outcome only for its proposer. They are not stored. */
+  readonly proposerFields?: readonly string[];
   /** How many seeds are tried to see whether a failure needs its faults. */
   readonly faultFreeSeeds: number;
   /** Whether its guarantees and timers are those of its protocol, so that a campaign can account for them. */
@@ -57,3 +59,5 @@ export interface Subject {
 export const subjectOf = (protocol: object = {}): Subject | undefined => Reflect.get(protocol, SUBJECT);
 export const huntingOf = (protocol?: object): Hunting =>
   subjectOf(protocol)?.hunting ?? { faultFreeSeeds: 8, isAccounted: true };
+export const huntingIn = ({ plan, protocols }: HuntSetup): Hunting =>
+  huntingOf(plan.module && protocols[plan.module.name]);

@@ -1,6 +1,6 @@
 /** The worker of `splitbrain mutate`. It runs an instrumented protocol with one mutation active, or with none. */
 import { protocols } from "../../protocols/index.ts";
-import { withoutResult } from "../campaign/jobs/run-job.ts";
+import { withoutResult } from "../campaign/jobs/outcome.ts";
 import type { MutationJob, MutationOutcome } from "../campaign/mutation/analysis.ts";
 import { Switchboard, SWITCHBOARD } from "../campaign/mutation/switchboard.ts";
 import { makeWorker, type Task } from "../campaign/workers/worker.ts";

@@ -15,9 +15,8 @@ import type { RunResult } from "../result/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { DEFECTS } from "../scenario/services/config.ts";
 import { secretValuesOf } from "../scenario/services/secrets.ts";
-import { searches } from "./hunt/additional/job.ts";
+import { servicesProposer } from "./hunt/additional/job.ts";
 import { Profiler } from "./hunt/additional/profile.ts";
-import { failedRestarts } from "./hunt/additional/restarts.ts";
 import { searchFaults } from "./hunt/search.ts";
 import { statementsCovered } from "./hunt/statements.ts";
 import { targetsCovered } from "./hunt/targets.ts";
@@ -113,7 +112,8 @@ export const servicesSubject: Subject = {
       return thrown === undefined ? {} : { words: wordsOfMessage(thrown.message) };
     },
     profiler: (scenario) => new Profiler(scenario),
-    searches: [...searches, failedRestarts],
+    proposer: servicesProposer,
+    proposerFields: ["profile", "hasFailedRestart"],
     outcomeOf,
     remarksOf,
   },

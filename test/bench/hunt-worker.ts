@@ -48,7 +48,7 @@ process.on("message", ({ seeds, scenarios }: Batch) => {
   [given, generated] = [scenarios, {}];
   const jobs = seeds.map((seed) => ({ index: seed - 1, seed, lean: true }));
   if (given === undefined)
-    for (const job of jobs) for (const isQuick of [true, false]) swarmScenario(plan, job, protocols, isQuick);
+    for (const job of jobs) for (const isQuick of [true, false]) swarmScenario(plan, job, protocols, { isQuick });
   const outcomes = given === undefined ? [] : jobs.map((job) => runJob(plan, job, { protocols, guard }));
   const { user, system } = process.cpuUsage();
   process.send?.({

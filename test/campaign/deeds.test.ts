@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { watchMutant } from "../../sim/campaign/audit/deeds.ts";
-import { runJob, scenarioOf } from "../../sim/campaign/jobs/run-job.ts";
+import { runJob } from "../../sim/campaign/jobs/run-job.ts";
+import { scenarioOf } from "../../sim/campaign/jobs/scenario.ts";
 import { defineProtocol, Log, withMutant, type AnyProtocol, type Mutant } from "../../sim/protocol.ts";
 import { run } from "../runs.ts";
 

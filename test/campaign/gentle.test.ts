@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import type { Outcome } from "../../sim/campaign/jobs/job.ts";
-import { withoutResult } from "../../sim/campaign/jobs/run-job.ts";
+import { withoutResult } from "../../sim/campaign/jobs/outcome.ts";
 import { faultsOf, readData, timeOf, type Fields, type ScenarioData } from "../../sim/campaign/shrink/data.ts";
 import { fewerDisturbed } from "../../sim/campaign/shrink/gentle.ts";
 import type { Observation } from "../../sim/campaign/shrink/observe.ts";

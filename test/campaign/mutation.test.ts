@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Executor } from "../../sim/campaign/jobs/executor.ts";
-import { withoutResult } from "../../sim/campaign/jobs/run-job.ts";
+import { withoutResult } from "../../sim/campaign/jobs/outcome.ts";
 import { analyse, type MutationJob } from "../../sim/campaign/mutation/analysis.ts";
 import { generateMutations } from "../../sim/campaign/mutation/generate.node.ts";
 import { instrument } from "../../sim/campaign/mutation/instrument.ts";

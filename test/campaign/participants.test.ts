@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { askingForPromises } from "../../sim/campaign/checks/asking.ts";
-import { commonScenario } from "../../sim/campaign/jobs/run-job.ts";
+import { commonScenario } from "../../sim/campaign/jobs/scenario.ts";
 import { run, scenarios } from "../../sim/index.ts";
 import { planOf, registry } from "./shrink-support.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Failure, Outcome } from "../../sim/campaign/jobs/job.ts";
-import { withoutResult } from "../../sim/campaign/jobs/run-job.ts";
+import { withoutResult } from "../../sim/campaign/jobs/outcome.ts";
 import { earlierEnd } from "../../sim/campaign/shrink/cut.ts";
 import { faultsOf, readData, scriptOf, timeOf, type ScenarioData } from "../../sim/campaign/shrink/data.ts";
 import { fewerDisturbed } from "../../sim/campaign/shrink/gentle.ts";

@@ -3,7 +3,8 @@ import { protocols } from "../../protocols/index.ts";
 import { serialExecutor } from "../../sim/campaign/jobs/executor.ts";
 import { hunt } from "../../sim/campaign/hunt/hunt.ts";
 import type { CampaignPlan, Outcome } from "../../sim/campaign/jobs/job.ts";
-import { runJob, scenarioOf } from "../../sim/campaign/jobs/run-job.ts";
+import { runJob } from "../../sim/campaign/jobs/run-job.ts";
+import { scenarioOf } from "../../sim/campaign/jobs/scenario.ts";
 import { defineProtocol, type AnyProtocol, type Invariant } from "../../sim/protocol.ts";
 import { run } from "../runs.ts";
 

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { Tally } from "../../sim/campaign/hunt/tally.ts";
 import type { Attempt, Result } from "../../sim/campaign/jobs/branches.ts";
 import type { CampaignPlan } from "../../sim/campaign/jobs/job.ts";
-import { withoutResult } from "../../sim/campaign/jobs/run-job.ts";
+import { withoutResult } from "../../sim/campaign/jobs/outcome.ts";
 import { restartsOf, withSavedBoots } from "../../sim/campaign/jobs/saved-boots.ts";
 import { harmRemark, remark } from "../../sim/explain/remarks/remark.ts";
 

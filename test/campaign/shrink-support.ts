@@ -1,7 +1,10 @@
 /** Failing scenarios that are quick to run, and attempts at them. */
 import { protocols } from "../../protocols/index.ts";
 import type { CampaignPlan, Failure, Outcome } from "../../sim/campaign/jobs/job.ts";
-import { runJob, scenarioOf, type Means, type Registry } from "../../sim/campaign/jobs/run-job.ts";
+import { runJob } from "../../sim/campaign/jobs/run-job.ts";
+import { scenarioOf } from "../../sim/campaign/jobs/scenario.ts";
+import type { Means } from "../../sim/campaign/jobs/outcome.ts";
+import type { Registry } from "../../sim/scenario/load.ts";
 import { attempter, shrink, type Shrunk } from "../../sim/campaign/shrink/shrink.ts";
 
 export const registry = protocols as Registry;

@@ -54,8 +54,22 @@ test("one function adds a fix and an answer to a result", () => {
 });
 
 test("only a job turns a seed into an outcome, and only one function writes a failure's replay", () => {
-  expect(using(/\boutcomeOf\(plan/)).toEqual(["sim/campaign/jobs/run-job.ts"]);
+  expect(using(/\brunScenario\((seed|\{ \.\.\.seed)/)).toEqual([
+    // It only checks that a run repeats.
+    "sim/app/property/search.ts",
+    "sim/campaign/jobs/own-run.ts",
+    "sim/campaign/search/run-proposal.ts",
+  ]);
   expect(using(/\btraceFailure\(/)).toEqual(["sim/app/hunt/failures.node.ts", "sim/app/property/counterexample.ts"]);
+});
+
+test("proposers run nothing, and only the scheduler and the confirmation run their proposals", () => {
+  expect(using(/\brunProposal\(/)).toEqual([
+    "sim/campaign/search/confirm/overload.ts",
+    "sim/campaign/search/confirm/real-timing.ts",
+    "sim/campaign/search/enough-time.ts",
+    "sim/campaign/search/scheduler.ts",
+  ]);
 });
 
 test("hunt, shrink and explain reach the output folder and the workers only through their host", () => {

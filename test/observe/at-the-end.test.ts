@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { askingForPromises } from "../../sim/campaign/checks/asking.ts";
-import { commonScenario } from "../../sim/campaign/jobs/run-job.ts";
+import { commonScenario } from "../../sim/campaign/jobs/scenario.ts";
 import { defineProtocol, run, scenarios } from "../../sim/index.ts";
 
 /** Takes what is written as a job, and never does it. */

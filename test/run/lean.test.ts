@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import type { CampaignPlan, Outcome } from "../../sim/campaign/jobs/job.ts";
-import { runJob, type Registry } from "../../sim/campaign/jobs/run-job.ts";
+import { runJob } from "../../sim/campaign/jobs/run-job.ts";
+import type { Registry } from "../../sim/scenario/load.ts";
 import { swarmPlan } from "../../sim/campaign/swarm/plan.ts";
 import { defineProtocol, ms } from "../../sim/protocol.ts";
 import { isChecksum } from "../../sim/run/lean.ts";

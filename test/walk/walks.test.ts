@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
-import { outcomeOf, runJob } from "../../sim/campaign/jobs/run-job.ts";
+import { FULL_RUN, NOTHING, runScenario } from "../../sim/campaign/jobs/outcome.ts";
+import { asRecorded, runJob } from "../../sim/campaign/jobs/run-job.ts";
 import { readData } from "../../sim/campaign/shrink/data.ts";
 import { millisecondsOf } from "../../sim/campaign/swarm/data.ts";
 import { generateScenario } from "../../sim/campaign/swarm/generate.ts";
 import { swarmPlan } from "../../sim/campaign/swarm/plan.ts";
-import { asRecorded } from "../../sim/campaign/search/own.ts";
-import { walkSlice } from "../../sim/campaign/search/walks.ts";
+import { plainWalks } from "../../sim/campaign/search/proposers/plain-walks.ts";
 import { takeWalks } from "../../sim/campaign/walks/walks.ts";
 import { equal } from "../../sim/data/equal.ts";
 import { Stream } from "../../sim/kernel/stream.ts";
@@ -18,6 +18,7 @@ import { loadFor } from "../../sim/scenario/load.ts";
 import { Dice } from "../../sim/scenario/random/dice.ts";
 import { Tree } from "../../sim/walk/tree.ts";
 import { Walk } from "../../sim/walk/walk.ts";
+import { drained } from "../campaign/search/proposals.ts";
 import { isNightly, slow } from "../cases.ts";
 import { electorOf } from "./elector.ts";
 import { handoverOf } from "./handover.ts";
@@ -26,18 +27,22 @@ import { clusterOf, differingNodes } from "./repeated.ts";
 import { taggerOf } from "./tagger.ts";
 
 function meansOf(protocol: AnyProtocol, fixed: object = {}) {
-  const plan = { text: "version: 1", file: "-", overrides: [], mostEvents: 1e6 };
   const stated = { version: 1, protocol: protocol.name, ...fixed };
+  const profile = { leastNodes: 3, hasLeader: false };
+  const settings = { swarm: { profile }, walks: { isAsynchronous: isAsynchronous(protocol) } };
+  const plan = { text: JSON.stringify(stated), file: "-", overrides: [], mostEvents: 1e6, ...settings };
+  // This job has the 16th slice.
+  const seed = { plan, job: { index: 30, seed: 31 }, protocols: { [protocol.name]: protocol } };
   return {
-    generation: { protocol, stated, profile: { leastNodes: 3, hasLeader: false } },
-    isAsynchronous: isAsynchronous(protocol),
-    guard: undefined,
-    complete: (data: any) => data,
+    ...seed,
+    generation: { protocol, stated, profile },
     load: (text: string) => loadFor(protocol, text),
-    run: (scenario: any) =>
-      outcomeOf(plan, { index: 0, seed: 1 }, scenario, { protocols: {} }, { purpose: "measurement" }),
+    run: (scenario: any) => runScenario(seed, scenario, FULL_RUN),
   };
 }
+
+const walked = (number: number, steps: number, means: ReturnType<typeof meansOf>) =>
+  drained(takeWalks({ number, steps }, means), ({ scenario }) => means.run(scenario()));
 
 const canWalk = ({ model, client }: any) => model !== "bank" && client?.generator === undefined;
 const walkable = Object.keys(protocols).filter((name) => canWalk(protocols[name]));
@@ -64,24 +69,24 @@ test.each([true, false])("the simulator also repeats the commands in a walk of R
 });
 
 test.each(walkable)("walks do not fail %s", slow, (name) => {
-  for (const slice of [1, 2, 3, 4]) expect(takeWalks(slice, 15_000, meansOf(protocols[name]!)).found).toBeUndefined();
+  for (const slice of [1, 2, 3, 4]) expect(walked(slice, 15_000, meansOf(protocols[name]!)).found).toBeUndefined();
 });
 
 test("a correct lease is only suspected, with a schedule", () => {
-  const { found, suspected, unconfirmed } = takeWalks(1, 5_000, meansOf(leaseOf(false)));
+  const { found, suspected, unconfirmed } = walked(1, 5_000, meansOf(leaseOf(false)));
   expect({ found, unconfirmed }).toEqual({ found: undefined, unconfirmed: [] });
-  expect(suspected!.failure.name).toBe("one holder");
+  expect(suspected!.run.failures[0]!.name).toBe("one holder");
   // Each holder asks and is granted in three steps, and the first lease expires in between.
   expect(readData(suspected!.text)["schedule"]).toHaveLength(7);
 });
 
 test("the same schedule fails a lease that claims to be asynchronous", () => {
-  const { found } = takeWalks(1, 5_000, meansOf(leaseOf(false, { asynchronous: true })));
-  expect(found).toMatchObject({ isTimed: false, failure: { name: "one holder" } });
+  const { found } = walked(1, 5_000, meansOf(leaseOf(false, { asynchronous: true })));
+  expect(found).toMatchObject({ isTimed: false, run: { failures: [{ name: "one holder" }] } });
 });
 
 test("a lease that a late grant breaks fails with a timed scenario, which the correct lease passes", () => {
-  const { text, isTimed } = takeWalks(1, 20_000, meansOf(leaseOf(true))).found!;
+  const { text, isTimed } = walked(1, 20_000, meansOf(leaseOf(true))).found!;
   expect(isTimed).toBe(true);
   expect(Object.keys(readData(text))).not.toContain("faults");
   const { load, run } = meansOf(leaseOf(false));
@@ -110,12 +115,12 @@ test("a variant of a user's protocol does not inherit `toleratesBrokenLinks`, an
 });
 
 test("walks give operator commands, and a timed scenario repeats them", () => {
-  const found = [1, 2].flatMap((slice) => takeWalks(slice, 4_000, meansOf(handoverOf(true))).found ?? [])[0]!;
-  expect(found).toMatchObject({ isTimed: true, failure: { name: "one owner" } });
+  const found = [1, 2].flatMap((slice) => walked(slice, 4_000, meansOf(handoverOf(true))).found ?? [])[0]!;
+  expect(found).toMatchObject({ isTimed: true, run: { failures: [{ name: "one owner" }] } });
   expect(readData(found.text).faults).toMatchObject([{ handOver: expect.stringMatching(/^n[23]$/), to: "n1" }]);
   for (const protocol of [handoverOf(false), handoverOf(true, { without: ["handOver", "crash", "duplicate"] })])
     for (const slice of [1, 2]) {
-      const { found, unconfirmed } = takeWalks(slice, 4_000, meansOf(protocol));
+      const { found, unconfirmed } = walked(slice, 4_000, meansOf(protocol));
       expect({ found, unconfirmed }).toEqual({ found: undefined, unconfirmed: [] });
     }
 });
@@ -124,28 +129,31 @@ test("in a walk, an invariant's `log.at(-1)` is the last entry", () => {
   const lastOf = (log: any) => log.at(-1);
   const hasEmptyLog = defineInvariant("empty log", ({ log }) => lastOf(log) === undefined);
   const protocol = { ...protocols["raft"]!, name: "mine", invariants: [hasEmptyLog] };
-  expect(takeWalks(1, 4_000, meansOf(protocol)).found).toMatchObject({ failure: { name: "empty log" } });
+  expect(walked(1, 4_000, meansOf(protocol)).found).toMatchObject({ run: { failures: [{ name: "empty log" }] } });
 });
 
 test("a violation that the simulator does not reproduce is a note", () => {
   const broken = meansOf(leaseOf(true));
   const correct = meansOf(leaseOf(false));
-  const run = ({ source }: any) => correct.run(correct.load(source));
-  const { walked, remarks } = walkSlice(1, { ...broken, run }, 20_000);
-  expect(walked!.found).toBeUndefined();
+  const run = ({ scenario }: any) => correct.run(correct.load(scenario().source));
+  // The first slice.
+  const seed = { ...broken, job: { index: 1, seed: 2 } };
+  const [{ counted, remarks }] = drained(plainWalks.propose({ seed, ownRun: { ...NOTHING, events: 1e6 } }), run) as any;
+  expect(counted).toBeUndefined();
   expect(remarks).toContainEqual(expect.objectContaining({ kind: "walks.unconfirmed", subject: "one holder" }));
 });
 
 test("a protocol that cannot be walked gets the reason", () => {
   const reasons = (protocol: AnyProtocol, fixed?: object) =>
-    walkSlice(1, meansOf(protocol, fixed), 100).remarks.map(({ text }) => text);
+    plainWalks.omissions!(meansOf(protocol, fixed), []).map(({ reason }) => reason);
   expect(reasons(leaseOf(true, { without: ["clog"] }))).toEqual([
     expect.stringMatching(/`swarm.without` lists `clog`/),
   ]);
-  expect(reasons(leaseOf(true), { network: { latency: "1ms" } })).toEqual([expect.stringMatching(/setting `network`/)]);
-  expect(reasons(leaseOf(true, { plan: () => ({ without: ["slow"] }) }))).toEqual([
-    expect.stringMatching(/swarm.plan/),
-  ]);
+  expect(reasons(leaseOf(true), { network: { latency: "1ms" } })).toEqual(["`network` is set"]);
+
+  const seed = meansOf(leaseOf(true, { plan: () => ({ without: ["slow"] }) }));
+  const efforts = drained(plainWalks.propose({ seed, ownRun: NOTHING }), () => undefined);
+  expect(efforts).toMatchObject([{ remarks: [{ text: expect.stringMatching(/swarm.plan/) }] }]);
 });
 
 test("walks keep to the fixed settings and to `swarm.without`", () => {
@@ -177,8 +185,8 @@ test("a journal's seed is repeated with the walk that it recorded, and with no o
 
 test("an untimed walk's schedule has its commands", () => {
   const means = meansOf(handoverOf(true, { asynchronous: true }));
-  const found = [1, 2].flatMap((slice) => takeWalks(slice, 500, means).found ?? [])[0]!;
-  expect(found.failure.name).toBe("one owner");
+  const found = [1, 2].flatMap((slice) => walked(slice, 500, means).found ?? [])[0]!;
+  expect(found.run.failures[0]!.name).toBe("one owner");
   const cluster = [1, 2]
     .map((seed) => clusterOf(handoverOf(false), seed)!)
     .find(({ setup }) => setup.commands.length > 0)!;
@@ -188,8 +196,8 @@ test("an untimed walk's schedule has its commands", () => {
 });
 
 test("walks find replicas that never converge, although the commands name most of the nodes", () => {
-  const found = [1, 2].flatMap((slice) => takeWalks(slice, 2_000, meansOf(electorOf("ties"))).found ?? [])[0]!;
-  expect(found.failure.name).toBe("converged");
+  const found = [1, 2].flatMap((slice) => walked(slice, 2_000, meansOf(electorOf("ties"))).found ?? [])[0]!;
+  expect(found.run.failures[0]!.name).toBe("converged");
   const { load, run } = meansOf(electorOf("correct"));
   expect(run(load(found.text)).kind).toBe("pass");
 });
@@ -199,14 +207,14 @@ test.each([
   ["correct", undefined],
   ["evicts", undefined],
 ] as const)("walks of a leader whose form is %s find %s", (form, name) => {
-  const found = [1, 2, 3].flatMap((slice) => takeWalks(slice, 1_500, meansOf(taggerOf(form))).found ?? []);
-  expect(found[0]?.failure.name).toBe(name);
+  const found = [1, 2, 3].flatMap((slice) => walked(slice, 1_500, meansOf(taggerOf(form))).found ?? []);
+  expect(found[0]?.run.failures[0]!.name).toBe(name);
 });
 
 test.each(["correct", "removes", "slow"] as const)("walks do not fail gossip that converges (%s)", (form) => {
-  const walked = [1, 2, 4].map((slice) => takeWalks(slice, 1_000, meansOf(electorOf(form))));
-  expect(walked.flatMap(({ found, unconfirmed }) => found?.text ?? unconfirmed)).toEqual([]);
-  expect(walked[0]!.checks[0]!.checked).toContain("converged");
+  const slices = [1, 2, 4].map((slice) => walked(slice, 1_000, meansOf(electorOf(form))));
+  expect(slices.flatMap(({ found, unconfirmed }) => found?.text ?? unconfirmed)).toEqual([]);
+  expect(slices[0]!.checks[0]!.checked).toContain("converged");
 });
 
 test.each(isNightly ? walkable : ["raft", "work-queue", "primary-backup"])(

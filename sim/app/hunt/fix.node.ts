@@ -9,7 +9,7 @@ import { runOnce } from "../run/run.ts";
 import { inTurns } from "../run/simulate.node.ts";
 import { FAILED_FIX, writtenJob } from "../../campaign/hunt/as-written.ts";
 import type { Failure, Outcome } from "../../campaign/jobs/job.ts";
-import { withoutResult } from "../../campaign/jobs/run-job.ts";
+import { withoutResult } from "../../campaign/jobs/outcome.ts";
 import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { remark } from "../../explain/remarks/remark.ts";
 import type { ExpectationResult } from "../../result/result.ts";

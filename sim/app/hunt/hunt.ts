@@ -1,7 +1,8 @@
-/** The host of a hunt (`job.ts`) with a journal, workers and files. It shrinks and writes each failure. */
+/** A hunt with a journal, workers and files. It shrinks and writes each failure. */
 import { needsWholeScenario, planFor } from "../../campaign/hunt/as-written.ts";
 import { ExecutorError, type Executor } from "../../campaign/jobs/executor.ts";
-import { scenarioOf, type Registry } from "../../campaign/jobs/run-job.ts";
+import { scenarioOf } from "../../campaign/jobs/scenario.ts";
+import type { Registry } from "../../scenario/load.ts";
 import { probeModules } from "../probe/probe.node.ts";
 import { JournalError } from "../../campaign/journal/journal.ts";
 import { throwWrongInput } from "../wrong-input.ts";
@@ -10,7 +11,7 @@ import { UsageError } from "../../input/usage-error.ts";
 import { resumedHunt, runCampaign, type HuntCampaign } from "./campaign.node.ts";
 import { ShrinkWorkers } from "./executor.ts";
 import { explainAsFound, writeFailure, type FailureSettings, type Shrink, type WrittenFailure } from "./failures.node.ts";
-import { huntJob } from "./job.ts";
+import { conclude, needsProbe } from "./conclusion.ts";
 import { withLastFailure } from "./rerun-first.ts";
 import { auditMutants } from "./mutants.ts";
 import type { PlannedHunt } from "./plan.ts";
@@ -49,8 +50,9 @@ export async function hunt(given: PlannedHunt, settings: CampaignSettings, calle
   const scenarioAt = (registry: Registry, index: number) =>
     scenarioOf(planned.plan, { index, seed: planned.firstSeed + index }, registry);
   try {
-    const probe = (runs: number) => probeModules(planned.loaded, scenarioAt, runs);
-    const { searched, conclusion } = await huntJob(planned, { search, probe });
+    const searched = await search();
+    const remarks = needsProbe(searched) ? await probeModules(planned.loaded, scenarioAt, searched.report.runs) : [];
+    const conclusion = conclude(planned, { ...searched, remarks });
     const own = huntResult(planned, searched, searched.failures, conclusion, settings.shard);
     const audited = settings.audit ? await withAudit(own, planned, settings, caller) : own;
     return withoutSecrets(withUndecidedFiles(audited, planned, settings), planned.scenario, settings, searched.journal);

@@ -1,6 +1,6 @@
 /** The same campaign once for each of a protocol's mutants. */
 import { asOverrides, audited, isMet, notTried, unmetBy, type AuditedMutant, type Unmet } from "../../campaign/audit/audit.ts";
-import { commonScenario } from "../../campaign/jobs/run-job.ts";
+import { commonScenario } from "../../campaign/jobs/scenario.ts";
 import { sharingWorkers } from "../../campaign/workers/pool.ts";
 import type { Mutant } from "../../protocol.ts";
 import { ownMutants } from "../../protocol/parts.ts";

@@ -3,7 +3,7 @@ import type { FoundFailure } from "../../campaign/hunt/tally.ts";
 import type { Failure, Job, Outcome } from "../../campaign/jobs/job.ts";
 import { runJob } from "../../campaign/jobs/run-job.ts";
 import { repeatableRuns, type Journal } from "../../campaign/journal/journal.ts";
-import { asRecorded } from "../../campaign/search/own.ts";
+import { asRecorded } from "../../campaign/jobs/run-job.ts";
 import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { isChecksum } from "../../run/lean.ts";
 import type { WrittenFailure } from "./failures.node.ts";

@@ -10,7 +10,8 @@ import { observeStartup, withObservedLeader } from "../../services/hunt/plan.ts"
 import { burstPlan, takesBursts, type WrittenLoad } from "../../services/hunt/bursts.ts";
 import { searchPlan, type SearchInput } from "../../services/hunt/search.ts";
 import { withVariations } from "../../campaign/hunt/variation.ts";
-import { commonScenario, type Registry } from "../../campaign/jobs/run-job.ts";
+import { commonScenario } from "../../campaign/jobs/scenario.ts";
+import type { Registry } from "../../scenario/load.ts";
 import type { Mutant } from "../../protocol.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { ScenarioDocument } from "../../scenario/reading/document.ts";
@@ -62,14 +63,16 @@ export interface HuntTarget extends LoadOptions {
   /** A hunt of one run has none to spend without faults. */
   readonly runs?: number | undefined;
   readonly defaultOptions?: boolean | undefined;
-  /** False: a hunt of a protocol takes no walks. */
+  /** False: the hunt takes no walks. */
   readonly walks?: boolean | undefined;
   /** True: the hunt has no runs with long faults or clock jumps. */
   readonly skipsLongFaults?: boolean | undefined;
 }
 
-export const longFaultsOf = ({ skipsLongFaults }: HuntTarget): CampaignPlan["longFaults"] =>
-  skipsLongFaults === true ? undefined : "fail";
+export const proposerSettings = ({ skipsLongFaults, walks }: HuntTarget): Partial<CampaignPlan> => ({
+  longFaults: skipsLongFaults === true ? undefined : "fail",
+  ...(walks === false && { skipsWalks: true }),
+});
 
 /** Throws a UsageError if the scenario has no room for random faults. */
 export function planScenarioHunt(
@@ -100,7 +103,7 @@ export function planScenarioHunt(
     overrides: asOverrides(unmet, scenario),
     mostEvents: target.mostEvents,
     budget: target.budget,
-    longFaults: longFaultsOf(target),
+    ...proposerSettings(target),
     ...(scenario.deployment === undefined && { basicFaults: true }),
     ...plannedModules(loaded),
     ...(isRunFirst && { written: writtenPlan(asWritten, scenario, leftOut) }),
@@ -126,9 +129,13 @@ export function planScenarioHunt(
   return { plan, firstSeed, scenario: first, loaded, registry, leftOut, notAsked, unmet, slug, fix };
 }
 
-/** A schedule has no room for random faults. Walks go on from its end instead (`campaign/search/onward.ts`). */
+/** A schedule has no room for random faults. Walks go on from its end instead (`campaign/walks/onward`). */
 function planScheduleHunt(text: string, file: string, loaded: LoadedScenario, target: HuntTarget): PlannedHunt {
   const { scenario, registry } = loaded;
+  if (target.walks === false) {
+    throw new UsageError("--no-walks cannot be used with a `schedule`", "Such a hunt consists of walks.");
+  }
+
   const delay = DELAYS.find((kind) => excludes(scenario.protocol, kind));
   if (delay !== undefined) {
     throw new UsageError(

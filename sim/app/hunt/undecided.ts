@@ -8,13 +8,13 @@
 import { isBareSearch } from "../../protocol/search/bare-search.ts";
 import { planFor, writtenJob } from "../../campaign/hunt/as-written.ts";
 import type { OutcomeKind } from "../../campaign/jobs/job.ts";
-import { scenarioOf } from "../../campaign/jobs/run-job.ts";
+import { scenarioOf } from "../../campaign/jobs/scenario.ts";
 import { readData, writeData } from "../../campaign/shrink/data.ts";
-import { flagsToRepeat, positionOf, walkTurn } from "../../campaign/search/schedule.ts";
+import { flagsToRepeat, plainSlice } from "../../campaign/search/budget.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { shellQuoted } from "../../platform/program.ts";
 import { FailureFile, type Output } from "./failure-file.node.ts";
-import type { UndecidedRuns } from "./ledger.ts";
+import type { UndecidedRuns } from "../../campaign/tally/entries.ts";
 import type { PlannedHunt } from "./plan.ts";
 
 interface Settings extends Output {
@@ -50,7 +50,7 @@ export function withUndecidedFiles<Result extends { readonly withoutVerdict: rea
     const scenario = writeScenario(runs.seed, hunt, settings);
     const flags = limitFlags(runs.kind, planned.plan.mostEvents, settings.command ?? []);
     const job = { index: runs.seed - planned.firstSeed, seed: runs.seed };
-    const mayBeWalk = hunt.plan.walks && walkTurn(positionOf(job)) && hasCrashed;
+    const mayBeWalk = hunt.plan.walks && plainSlice(job, 0, false) && hasCrashed;
     const hint = mayBeWalk
       ? `\nIf that was in a walk or an additional run, repeat this hunt with ${flagsToRepeat(job)}.`
       : "";

@@ -3,7 +3,7 @@ import { digestOfInput } from "../../campaign/journal/given.ts";
 import { resolve } from "node:path";
 import { isMap, visit, type Node } from "yaml";
 import { protocols } from "../../../protocols/index.ts";
-import type { Registry } from "../../campaign/jobs/run-job.ts";
+import type { Registry } from "../../scenario/load.ts";
 import type { ImageOptions } from "../../services/images/find.ts";
 import { InputError, type Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";

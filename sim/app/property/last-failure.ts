@@ -6,7 +6,7 @@ import { load } from "../../scenario/load.ts";
 import { warn } from "../../text/warn.ts";
 import { LastFailure } from "../hunt/last-failure.ts";
 import type { WrittenPropertyOptions } from "./options.ts";
-import { commonPlan, failureToReport, type Found, type Property } from "./search.ts";
+import { planOf, failureToReport, type Found, type Property } from "./search.ts";
 
 /** A test is known by its file, its protocol's name and the options that decide what may be generated. */
 export function lastFailureOf(property: Property, written: WrittenPropertyOptions, caller: Error): LastFailure {
@@ -17,7 +17,7 @@ export function lastFailureOf(property: Property, written: WrittenPropertyOption
 }
 
 export async function rerunLastFailure(property: Property, lastFailure: LastFailure): Promise<Found | undefined> {
-  const plan = commonPlan(property);
+  const plan = planOf(property);
   const protocols = property.registry;
   const means = { protocols, guard: property.guardWith(DEFAULT_HANDLER_LIMIT_MS), skipsRules: true };
   const recurrence = await lastFailure.rerun((job) => runJob(plan, job, means), warn);

@@ -1,5 +1,5 @@
 /** Masks the secrets in a sweep's page. */
-import { scenarioOf } from "../../campaign/jobs/run-job.ts";
+import { scenarioOf } from "../../campaign/jobs/scenario.ts";
 import type { SweepPage } from "../../campaign/sweep/page-data.ts";
 import type { PlannedSweep } from "../../campaign/sweep/plan.ts";
 import { secretValuesOf } from "../../scenario/services/secrets.ts";

@@ -4,8 +4,8 @@
  * protocol does not guarantee it with the run's options. If only a part of the check is missing, the gap's `hook` names
  * that part: an invariant's hook, or in words the data that was not compared.
  *
- * `explain/remarks/checks.ts` lists the reasons. Each has an effect: the check was "dropped", its deadline was
- * "extended", or the gap is only a "note".
+ * `explain/remarks/checks.ts` words the reasons. Each has an effect (`gap-effects.ts`): the check was "dropped", its
+ * deadline was "extended", or the gap is only a "note".
  */
 import { implies } from "../../check/index.ts";
 import type { CheckGap } from "../../explain/remarks/checks.ts";
@@ -26,7 +26,7 @@ import { huntingOf } from "../subject.ts";
 import type { Fields } from "../swarm/data.ts";
 import type { PlannedScenario } from "../swarm/plan.ts";
 import { withinMs } from "../swarm/timeline.ts";
-import { effectOf } from "../tally/gaps.ts";
+import { effectOf } from "./gap-effects.ts";
 import { slowOptionGaps } from "./generated.ts";
 import { gapsOfInvariants } from "./invariant-gaps.ts";
 import { misplacedGaps, namesIn, otherOptionGaps, partGaps, promisedNames, type IsEvaluated } from "./unapplied.ts";

@@ -86,10 +86,6 @@ export function removeDropped(document: ScenarioDocument, gaps: CheckPlan["gaps"
 export const withDropped = (plan: CampaignPlan, gaps: CheckPlan["gaps"]): CampaignPlan =>
   gaps.length === 0 ? plan : { ...plan, dropped: [...(plan.dropped ?? []), ...gaps] };
 
-/** Notes the limits that a run with a long outage drops. A generated run (`swarm`) has its own plan of checks. */
-export const forLongOutage = (plan: CampaignPlan, scenario: Scenario): CampaignPlan =>
-  plan.swarm === undefined ? withDropped(plan, planChecks({ purpose: "longOutage", scenario }).gaps) : plan;
-
 export const guaranteesOf = (protocol: AnyProtocol, data: SwarmData): Fields => guaranteed(protocol, data).expect;
 
 /** Whether a run's expectation asks for more than the protocol guarantees in it. False if it guarantees nothing at all. */

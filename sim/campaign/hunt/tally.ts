@@ -9,7 +9,7 @@ import { AssertionTally, type AssertionTotal } from "./assertions.ts";
 import { advisoryGroupOf, foundFailure, withRun } from "./found.ts";
 import { cannotStart } from "./startup.ts";
 import { GapTally, type PooledGaps } from "../tally/gaps.ts";
-import { attemptsIn } from "../search/fold.ts";
+import { attemptsIn, sumOperations } from "../search/fold.ts";
 
 /** A failure, with the first run that showed it and how many did. Of what breaks in one run, the first thing is its failure. */
 export interface FoundFailure extends Failure {
@@ -162,9 +162,9 @@ export class Tally {
       this.#violated.set(name, (this.#violated.get(name) ?? 0) + 1);
     for (const what of outcome.covered) this.#covered.set(what, (this.#covered.get(what) ?? 0) + 1);
     for (const name of attemptsIn(outcome)) this.#searches.set(name, (this.#searches.get(name) ?? 0) + 1);
-    if (outcome.operations !== undefined) this.#operations = sumOf(this.#operations, outcome.operations);
+    if (outcome.operations !== undefined) this.#operations = sumOperations(this.#operations, outcome.operations);
     for (const [f, operations] of Object.entries(outcome.operationsByKind ?? {}))
-      this.#operationsByKind.set(f, sumOf(this.#operationsByKind.get(f), operations));
+      this.#operationsByKind.set(f, sumOperations(this.#operationsByKind.get(f), operations));
     if (outcome.outages !== undefined) this.#outages = sumOutages(this.#outages, outcome.outages);
     if (outcome.acted !== undefined) this.#acted = { runs: (this.#acted?.runs ?? 0) + (outcome.acted > 0 ? 1 : 0), times: (this.#acted?.times ?? 0) + outcome.acted };
     this.#assertions.add(outcome.assertions);
@@ -231,11 +231,6 @@ export class Tally {
       ...(diagnostics !== undefined && { diagnostics }) };
     this.#missing.set(key, known === undefined ? first : { ...known, runs: known.runs + 1 });
   }
-}
-
-function sumOf(one: Operations = { invoked: 0, answered: 0 }, other: Operations): Operations {
-  const names = Object.keys({ ...one, ...other }) as (keyof Operations)[];
-  return { ...one, ...Object.fromEntries(names.map((name) => [name, (one[name] ?? 0) + (other[name] ?? 0)])) };
 }
 
 function byName([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number {

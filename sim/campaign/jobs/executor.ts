@@ -1,5 +1,6 @@
 import type { CampaignPlan, Job, Outcome } from "./job.ts";
-import { runJob, type Means } from "./run-job.ts";
+import { runJob } from "./run-job.ts";
+import type { Means } from "./outcome.ts";
 
 /** How far a run of services has come. */
 export interface RunProgress {

@@ -2,13 +2,10 @@
  * Decides which seeds have an additional run with long faults, and of which kind. Such a run outlasts a long timer
  * that the seed's own run set. It has either one long outage, or the usual fault patterns scaled to that timer.
  *
- * These runs are expensive, so they have a budget of events. The early seeds may overspend it (an *advance*), and the
- * next seeds repay that by having no such run. The choice follows from counts of events, so it is the same on every
- * machine, in every shard, and with any number of workers.
+ * These runs are expensive, so they have a budget of steps (`../search/budget.ts`).
  *
  * - A timescale is the unit of a generated run's times: about how long the protocol takes to react to a fault.
- * - A seed's position is its place in the hunt, from 1. A round is 1,000 positions, and its first 8 seeds are
- *   "early".
+ * - The first few seeds of a hunt are "early", and may borrow steps.
  * - A timer with `isOption` is a duration among the protocol's options, and not one that the run was seen to set.
  *
  * For each seed, the caller runs `first()`. It then passes the result to `startedBy` and `after`, which may return
@@ -25,18 +22,14 @@ import type { Fields } from "../swarm/data.ts";
 import type { Generation } from "../swarm/generate.ts";
 import { DEFAULT_TIMESCALE_MS } from "../swarm/timescale.ts";
 import type { RunKind } from "../swarm/run-kinds.ts";
-import { ifAllowed, ifValid, regenerated, withOutage, type WatchedJob } from "./scenarios.ts";
+import { ifAllowed, ifValid, regenerated, withOutage } from "./scenarios.ts";
 import type { Watched } from "./timers.ts";
 import { assumedLimitNs, LONG_TIMER } from "../../scenario/contract/assumptions.ts";
-import { inRound, positionOf } from "../search/schedule.ts";
+import type { SeedContext } from "../jobs/outcome.ts";
+import { longFaultBudget, type LongFaultBudget } from "../search/budget.ts";
 
-/** These runs may take this many events for each event of the seeds' own. At 0.5 they would be a third of the hunt. */
-const BUDGET = 0.35;
 /** Generating, loading and checking a scenario costs about as much as this many events. */
 const SETUP_EVENTS = 2_000;
-/** Each of the early seeds may spend this many extra events, so that even a short hunt outlasts a timer of 30 s. */
-const ADVANCE = { seeds: 8, events: 15_000 };
-const MAX_EVENTS = 2_000_000;
 /** What the further run from `after` may cost, in multiples of the run that started its timer. */
 const SEQUEL_BUDGET = { early: 4, usual: 0.3 };
 
@@ -77,51 +70,46 @@ export interface LongRun {
 
 /** Chooses one seed's runs. A run that costs four times the seed's budget is made with a probability of 1 in 4. */
 export class LongRuns {
-  readonly #seedJob: WatchedJob;
+  readonly #seed: SeedContext;
+  readonly #watched: Watched;
   readonly #seedEvents: number;
   readonly #slowStart: Partial<Generation>;
   readonly #dice: Dice;
   readonly #timescaleMs: number;
   /** The longest fault that the protocol's assumptions allow. */
   readonly #limitMs: number;
-  readonly #position: number;
-  readonly #isEarly: boolean;
-  /** The limit on one run: the budget of all the seeds so far. A larger run would take most of a short hunt. */
-  readonly #maxEvents: number;
+  readonly #budget: LongFaultBudget;
 
-  constructor(seedJob: WatchedJob, seedEvents: number, slowStart: Partial<Generation> = {}) {
-    const { protocol, world, generated } = seedJob.watched.scenario;
-    this.#seedJob = seedJob;
+  constructor(seed: SeedContext, watched: Watched, seedEvents: number, slowStart: Partial<Generation> = {}) {
+    const { protocol, world, generated } = watched.scenario;
+    this.#seed = seed;
+    this.#watched = watched;
     this.#seedEvents = seedEvents;
     this.#slowStart = slowStart;
-    this.#dice = new Dice(new Stream(`${seedJob.job.seed}/long faults`));
+    this.#dice = new Dice(new Stream(`${seed.job.seed}/long faults`));
     this.#timescaleMs = generated?.timescaleMs ?? DEFAULT_TIMESCALE_MS;
     this.#limitMs = assumedLimitNs(protocol, (world.options ?? {}) as Fields, this.#timescaleMs) / NS_PER_MS;
-    this.#position = inRound(positionOf(seedJob.job));
-    this.#isEarly = this.#position <= ADVANCE.seeds;
-    const earnedEvents = Math.max(this.#position, ADVANCE.seeds) * BUDGET * (SETUP_EVENTS + seedEvents);
-    this.#maxEvents = Math.min(MAX_EVENTS, ADVANCE.seeds * ADVANCE.events + earnedEvents);
+    this.#budget = longFaultBudget(seed.job, SETUP_EVENTS + seedEvents);
   }
 
   /** The seed's first run with long faults, if it has one. */
   first(): LongRun | undefined {
-    const { scenario, timers } = this.#seedJob.watched;
+    const { scenario, timers } = this.#watched;
     const dice = this.#dice;
     const reachable = timers.filter((timer) => this.#isLong(timer) && this.#isReachable(timer));
     if (reachable.length === 0) return undefined;
 
     const picked = dice.pick(reachable);
-    const timer = this.#isEarly ? longestNear(picked, reachable) : picked;
-    if (this.#repaysAdvance(timer)) return undefined;
+    const timer = this.#budget.isEarly ? longestNear(picked, reachable) : picked;
+    if (this.#budget.repaysAdvance(this.#costOf((LONGER * timer.delayNs) / NS_PER_MS))) return undefined;
 
     const scaled = this.#scaled(timer);
-    const canScale = scaled !== undefined && scenario.generated !== undefined && !this.#isEarly;
+    const canScale = scaled !== undefined && scenario.generated !== undefined && !this.#budget.isEarly;
     let run: LongRun;
     if (canScale && dice.chance(SCALED_SHARE)) run = scaled;
-    else run = this.#outage(timer, this.#isEarly ? LONGER : dice.pick(OUTAGE_LENGTHS));
+    else run = this.#outage(timer, this.#budget.isEarly ? LONGER : dice.pick(OUTAGE_LENGTHS));
 
-    const advance = this.#isEarly ? ADVANCE.events : 0;
-    return this.#within(BUDGET * (SETUP_EVENTS + this.#seedEvents) + advance, run);
+    return this.#within(this.#budget.steps, run);
   }
 
   /**
@@ -129,7 +117,7 @@ export class LongRuns {
    * expire, which sets an `evict` timer, and the outage ends before that one does.
    */
   startedBy(run: LongRun, { timers, fired }: Watched): ProtocolTimer[] {
-    const known = [...this.#seedJob.watched.timers, run.timer].map(({ name }) => name);
+    const known = [...this.#watched.timers, run.timer].map(({ name }) => name);
     const firedLongTimer = [run.timer, ...timers].find((timer) => this.#isLong(timer) && fired.has(timer.name));
     // A duration from the options may have expired although no timer fired, because a handler can compare times itself.
     if (firedLongTimer === undefined && !run.timer.isOption) return [];
@@ -144,18 +132,8 @@ export class LongRuns {
   after(run: LongRun, started: readonly ProtocolTimer[]): LongRun | undefined {
     const reachable = started.filter((timer) => this.#isReachable(timer));
     if (reachable.length === 0) return undefined;
-    const budget = SEQUEL_BUDGET[this.#isEarly ? "early" : "usual"] * run.events;
+    const budget = SEQUEL_BUDGET[this.#budget.isEarly ? "early" : "usual"] * run.events;
     return this.#within(budget, this.#outage(this.#dice.pick(reachable), LONGER));
-  }
-
-  /**
-   * Whether this seed must skip its run to repay the advance. The seeds after the early ones do, until the early seeds'
-   * long runs are down to a third of all events.
-   */
-  #repaysAdvance({ delayNs }: ProtocolTimer): boolean {
-    const seedCost = SETUP_EVENTS + this.#seedEvents;
-    const spent = Math.min(this.#costOf((LONGER * delayNs) / NS_PER_MS), BUDGET * seedCost + ADVANCE.events);
-    return !this.#isEarly && this.#position * seedCost < 2 * ADVANCE.seeds * spent;
   }
 
   #isLong({ delayNs }: ProtocolTimer): boolean {
@@ -165,12 +143,12 @@ export class LongRuns {
   /** Whether an outage can outlast the timer, within the protocol's assumptions and the limit on events. */
   #isReachable(timer: ProtocolTimer): boolean {
     const expiryMs = expiryNs(timer) / NS_PER_MS;
-    return expiryMs <= this.#limitMs && this.#costOf(LONGER * expiryMs) <= this.#maxEvents;
+    return expiryMs <= this.#limitMs && this.#costOf(LONGER * expiryMs) <= this.#budget.mostSteps;
   }
 
   /** The estimated events of a run that is longer than the seed's by `lengthMs`. */
   #costOf(lengthMs: number): number {
-    const { scenario, backgroundEvents } = this.#seedJob.watched;
+    const { scenario, backgroundEvents } = this.#watched;
     // A workload that the hunt does not choose keeps its rate throughout.
     const growingEvents = scenario.generated?.hasOwnPace === false ? backgroundEvents : this.#seedEvents;
     return SETUP_EVENTS + this.#seedEvents + (growingEvents * lengthMs) / (scenario.world.duration / NS_PER_MS);
@@ -182,7 +160,7 @@ export class LongRuns {
   }
 
   #generated(change: Partial<Generation>): LongRun["scenario"] {
-    return (isQuick) => ifAllowed(regenerated(this.#seedJob, { ...this.#slowStart, ...change }, isQuick));
+    return (isQuick) => ifAllowed(regenerated(this.#seed, this.#watched, { ...this.#slowStart, ...change, isQuick }));
   }
 
   /** A run whose timescale is the timer's delay. Undefined if it would be too long or too expensive. */
@@ -190,22 +168,22 @@ export class LongRuns {
     const scaledToMs = Math.ceil(timer.delayNs / NS_PER_MS);
     const [kind, length] = this.#dice.pick(SCALED_KINDS);
     const events = this.#costOf(length * scaledToMs);
-    if (length * scaledToMs >= this.#limitMs || events > this.#maxEvents) return undefined;
-    const dice = new Dice(new Stream(`${this.#seedJob.job.seed}/scaled kind`));
-    const change = scaledKind(this.#seedJob.watched.scenario.protocol, kind, dice);
+    if (length * scaledToMs >= this.#limitMs || events > this.#budget.mostSteps) return undefined;
+    const dice = new Dice(new Stream(`${this.#seed.job.seed}/scaled kind`));
+    const change = scaledKind(this.#watched.scenario.protocol, kind, dice);
     return { timer, events, scenario: this.#generated({ ...change, scaledToMs }) };
   }
 
   /** A run with one outage. `length` is in multiples of the timer. */
   #outage(timer: ProtocolTimer, length: number): LongRun {
-    const seedJob = this.#seedJob;
     const outageMs = Math.ceil(Math.min((length * expiryNs(timer)) / NS_PER_MS, SHORTER * this.#limitMs));
     const events = this.#costOf(outageMs);
 
-    if (seedJob.watched.scenario.generated !== undefined) {
+    if (this.#watched.scenario.generated !== undefined) {
       return { timer, events, scenario: this.#generated({ kind: "outlasting", outageMs }) };
     }
-    const written = () => withOutage(seedJob, outageMs, new Dice(new Stream(`${seedJob.job.seed}/long outage`)));
+    const dice = new Dice(new Stream(`${this.#seed.job.seed}/long outage`));
+    const written = () => withOutage(this.#seed, this.#watched, outageMs, dice);
     return { timer, events, scenario: (isQuick) => (isQuick ? undefined : ifValid(written)) };
   }
 }

@@ -4,13 +4,15 @@
  * `regenerated`. A hunt of a scenario that the user wrote edits it, in `withOutage`.
  *
  * "Stated" settings are those that the user wrote. The quick form of a generated scenario (`isQuick`) has shorter
- * deadlines. `search/long-faults.ts` runs these scenarios, after the seed's own run has shown which timers it sets.
+ * deadlines. `search/ranges/long-faults.ts` proposes these scenarios, after the seed's own run has shown which timers it sets.
  */
-import { load, type Registry } from "../../scenario/load.ts";
+import { excludes } from "../../scenario/contract/assumptions.ts";
+import { load } from "../../scenario/load.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import type { CampaignPlan, Job } from "../jobs/job.ts";
+import type { CampaignPlan } from "../jobs/job.ts";
+import type { SeedContext } from "../jobs/outcome.ts";
 import { readData } from "../shrink/data.ts";
 import { compact, isFields, type Fields, type SwarmData } from "../swarm/data.ts";
 import type { Generation } from "../swarm/generate.ts";
@@ -20,14 +22,6 @@ import { hasFaultLength, withLeaderOutage, withLongOutage } from "./written-outa
 import { guaranteesOf, planChecks } from "../checks/plan.ts";
 import { DeclarationError } from "../swarm/declared.ts";
 import { QuantityError } from "../../scenario/values/quantities.ts";
-
-export interface WatchedJob {
-  readonly plan: CampaignPlan;
-  readonly job: Job;
-  readonly protocols: Registry;
-  /** What was observed in the seed's original run. */
-  readonly watched: Watched;
-}
 
 /** Whether an item of `faults` is only `random`, with no limit on its kinds, targets or length. */
 export function isUnrestricted({ random, ...others }: Fields): boolean {
@@ -55,6 +49,12 @@ export function fixedTiming(plan: CampaignPlan): string | undefined {
   return timingKey ?? ("duration" in stated ? "duration" : undefined);
 }
 
+/** Whether faults may be sized to the timers that the seed's own run set. */
+export function allowsLongFaults(plan: CampaignPlan, watched: Watched | undefined): watched is Watched {
+  if (watched === undefined || plan.longFaults === undefined) return false;
+  return fixedTiming(plan) === undefined && !excludes(watched.scenario.protocol, "longFaults");
+}
+
 /** Calls `loadIt`. Undefined if the protocol rejects the scenario, or its `swarm` declaration does not fit it. */
 export function ifValid<Loaded>(loadIt: () => Loaded): Loaded | undefined {
   try {
@@ -67,21 +67,19 @@ export function ifValid<Loaded>(loadIt: () => Loaded): Loaded | undefined {
 }
 
 /** What to hold fixed so that a new scenario has the same timers: the user's settings, and the seed's cluster. */
-export function setupOf({ plan, watched }: WatchedJob): SwarmData {
+export function setupOf(plan: CampaignPlan, watched: Watched): SwarmData {
   const { options, nodes, roles } = watched.scenario.generated!.data;
   return { ...statedIn(plan), ...compact({ options, nodes, roles }) };
 }
 
 /** The seed's scenario, generated again with `change`. Undefined if the result is invalid. */
 export function regenerated(
-  seedJob: WatchedJob,
+  { plan, job, protocols }: SeedContext,
+  watched: Watched,
   change: Partial<Generation>,
-  isQuick: boolean,
 ): PlannedScenario | undefined {
-  const sameCluster = { stated: setupOf(seedJob), defaultOptions: true };
-  return ifValid(() =>
-    swarmScenario(seedJob.plan, seedJob.job, seedJob.protocols, isQuick, { ...sameCluster, ...change }),
-  );
+  const sameCluster = { stated: setupOf(plan, watched), defaultOptions: true };
+  return ifValid(() => swarmScenario(plan, job, protocols, { ...sameCluster, ...change }));
 }
 
 /** The scenario, unless its generator reports that it allows no long faults. */
@@ -94,7 +92,8 @@ export const ifAllowed = (scenario: PlannedScenario | undefined): PlannedScenari
  * `leaderFault` is a kind of fault. If it is given, the outage is that fault on the leader.
  */
 export function withOutage(
-  { plan, job, protocols, watched }: WatchedJob,
+  { plan, job, protocols }: SeedContext,
+  watched: Watched,
   outageMs: number,
   dice: Dice,
   leaderFault?: string,

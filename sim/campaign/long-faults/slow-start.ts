@@ -6,15 +6,16 @@
  * success. The time of that success becomes the timescale (`scaledToMs`): the unit of a generated run's times.
  */
 import { NS_PER_MS } from "../../kernel/time.ts";
-import { driveNow, type Guard } from "../../run/drive.ts";
+import { driveNow } from "../../run/drive.ts";
 import { loadFor } from "../../scenario/load.ts";
+import type { SeedContext } from "../jobs/outcome.ts";
 import { omit, time, type Fields } from "../swarm/data.ts";
 import { Traffic } from "../swarm/faults/traffic.ts";
 import type { Generation } from "../swarm/generate.ts";
 import { WARM_UP } from "../swarm/outline.ts";
 import { rolesIn, targetsAmong } from "../swarm/profile.ts";
-import { ifValid, setupOf, type WatchedJob } from "./scenarios.ts";
-import { TimerWatch } from "./timers.ts";
+import { ifValid, setupOf } from "./scenarios.ts";
+import { TimerWatch, type Watched } from "./timers.ts";
 import { LONG_TIMER } from "../../scenario/contract/assumptions.ts";
 import { NO_GUARANTEES } from "../../scenario/protocol/added-guarantees.ts";
 import { OBSERVERS } from "../../observe/index.ts";
@@ -30,13 +31,13 @@ const STEPS_PER_CHECK = 200;
  * The change to the generator's input that puts a run on the slow timescale. Undefined unless the seed's run served
  * nothing in time, and one without faults first waits for a long timer.
  */
-export function slowStartOf(seedJob: WatchedJob, guard: Guard | undefined): Partial<Generation> | undefined {
+export function slowStartOf(seed: SeedContext, watched: Watched): Partial<Generation> | undefined {
   const {
     scenario: { generated, world },
     timers,
     hasServed,
     startupNs,
-  } = seedJob.watched;
+  } = watched;
   if (generated === undefined) return undefined;
   // With a long deadline for `progress`, a run may last until the protocol serves, long after its faults.
   const isLate = startupNs / NS_PER_MS > Math.max(LONG_TIMER * generated.timescaleMs, generated.faultsUntilMs);
@@ -51,21 +52,21 @@ export function slowStartOf(seedJob: WatchedJob, guard: Guard | undefined): Part
   // The long probe's clients pause for so long that an unrelated timer may fire before their first success.
   const seedRunMs = Math.ceil(world.duration / NS_PER_MS);
   const shortProbe =
-    hasClients && seedRunMs < durationMs ? probe(seedJob, seedRunMs, workloadFor(seedRunMs), guard) : undefined;
-  const start = shortProbe ?? probe(seedJob, durationMs, workloadFor(durationMs), guard);
+    hasClients && seedRunMs < durationMs ? probe(seed, watched, seedRunMs, workloadFor(seedRunMs)) : undefined;
+  const start = shortProbe ?? probe(seed, watched, durationMs, workloadFor(durationMs));
   return (start?.scaledToMs ?? 0) > warmUpMs ? start : undefined;
 }
 
 /** Runs without faults up to the first success. Returns its time and the roles and messages seen, or undefined. */
 function probe(
-  seedJob: WatchedJob,
+  { plan, protocols, guard }: SeedContext,
+  watched: Watched,
   durationMs: number,
   workload: Fields,
-  guard: Guard | undefined,
 ): Partial<Generation> | undefined {
-  const protocol = seedJob.protocols[seedJob.watched.scenario.protocolName]!;
+  const protocol = protocols[watched.scenario.protocolName]!;
   const data = {
-    ...omit(setupOf(seedJob), ["expect"]),
+    ...omit(setupOf(plan, watched), ["expect"]),
     duration: time(durationMs),
     workload,
     expect: { invariants: true },
@@ -73,7 +74,7 @@ function probe(
   };
   const scenario = ifValid(() => loadFor(protocol, JSON.stringify(data)));
   if (scenario === undefined) return undefined;
-  const watch = new TimerWatch(seedJob.plan, scenario);
+  const watch = new TimerWatch(plan, scenario);
   const traffic = new Traffic();
   const cutoff = { everySteps: STEPS_PER_CHECK, isReached: () => watch.hasServed };
   const options: RunOptions = { purpose: "search", sinks: [watch, traffic] };
@@ -81,6 +82,6 @@ function probe(
   const seen = { ...targetsAmong(protocol, rolesIn(run)), routes: traffic.routes(run.world) };
   run.world.supervisor.finish();
   const scaledToMs = Math.ceil(watch.watched().startupNs / NS_PER_MS);
-  const profile = { ...seedJob.plan.swarm!.profile, ...seen };
+  const profile = { ...plan.swarm!.profile, ...seen };
   return watch.hasServed ? { scaledToMs, profile } : undefined;
 }

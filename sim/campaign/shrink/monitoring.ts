@@ -4,7 +4,7 @@
  */
 import { isMissed } from "../../metrics/alerts/grade.ts";
 import { timingsOf } from "../../metrics/alerts/timing.ts";
-import type { Registry } from "../jobs/run-job.ts";
+import type { Registry } from "../../scenario/load.ts";
 import { scenarioFrom } from "./candidate.ts";
 import { fewerFaults } from "./cut.ts";
 import { faultsOf, timeOf, timeText, withFaults, without, type Fields, type ScenarioData } from "./data.ts";

@@ -12,7 +12,7 @@ import { stays } from "../../world/faults/index.ts";
 import { isProgram, ownOperationsOf } from "../../runtime/program.ts";
 import { TXN } from "../../world/clients/steps.ts";
 import type { Failure } from "../jobs/job.ts";
-import type { Registry } from "../jobs/run-job.ts";
+import type { Registry } from "../../scenario/load.ts";
 import { subjectOf } from "../subject.ts";
 import { scenarioFrom } from "./candidate.ts";
 import { faultsOf, type ScenarioData } from "./data.ts";

@@ -4,7 +4,7 @@
  */
 import { repeatIfDiverged } from "../../run/snapshots.ts";
 import type { CampaignPlan, Failure, Job, Outcome } from "../jobs/job.ts";
-import { withoutResult, type Means } from "../jobs/run-job.ts";
+import { withoutResult, type Means } from "../jobs/outcome.ts";
 import { judgeRun } from "../jobs/verdict.ts";
 import { readData, type ScenarioData } from "./data.ts";
 import { observationOf, observedRun, type Observation } from "./observe.ts";

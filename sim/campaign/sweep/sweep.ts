@@ -3,7 +3,8 @@ import type { Remark } from "../../explain/remarks/remark.ts";
 import { Streams } from "../../kernel/stream.ts";
 import type { VerdictKind } from "../../check/verdict.ts";
 import type { SweepOptions, Workers } from "../jobs/loop.ts";
-import { verdictOfRuns } from "../tally/tally.ts";
+import { entriesOfVerdicts } from "../tally/entries.ts";
+import { verdictOfLedger } from "../tally/ledger.ts";
 import { runMatrix } from "./jobs.ts";
 import type { OutcomeKind } from "../jobs/job.ts";
 import { Tally, type HuntReport } from "../hunt/tally.ts";
@@ -72,7 +73,7 @@ export async function sweep(executor: Workers, plan: SweepPlan, options: SweepOp
 }
 
 export const sweepVerdict = ({ ranking, campaign }: SweepReport): VerdictKind =>
-  ranking?.verdict ?? verdictOfRuns(campaign);
+  ranking?.verdict ?? verdictOfLedger(entriesOfVerdicts(campaign));
 
 /** A missed constraint is in the ranking, so only violated invariants are listed as failures. */
 export function raceReport(plan: DesignSweep, raced: Race): SweepReport {

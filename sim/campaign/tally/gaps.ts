@@ -16,7 +16,6 @@ import { implies } from "../../check/lattice.ts";
 import {
   checkLabel,
   expiryNs,
-  gapReasons,
   whyText,
   type CheckGap,
   type GapReason,
@@ -24,6 +23,7 @@ import {
 } from "../../explain/remarks/checks.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import { seconds } from "../../kernel/time.ts";
+import { effectOf } from "../checks/gap-effects.ts";
 import type { Outcome } from "../jobs/job.ts";
 
 export interface CountedGap extends CheckGap {
@@ -43,8 +43,6 @@ export interface PooledGaps {
   /** Those that no fault outlasted, the longest first. */
   readonly longerTimers?: readonly ProtocolTimer[] | undefined;
 }
-
-export const effectOf = ({ reason }: CheckGap) => gapReasons[reason].effect;
 
 /**
  * Identifies a timer. A real service's timers (those with a `source`) share names such as `setTimeout`, so their

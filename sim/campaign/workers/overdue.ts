@@ -3,7 +3,7 @@ import { formatDuration } from "../../explain/index.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
 import type { Executor } from "../jobs/executor.ts";
 import type { Job, Outcome } from "../jobs/job.ts";
-import { withoutResult } from "../jobs/run-job.ts";
+import { withoutResult } from "../jobs/outcome.ts";
 
 /** A run is overdue after this long, and after this many times the wall time of the slowest run with a verdict. */
 const LEAST_MS = 10_000;

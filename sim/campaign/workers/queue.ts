@@ -6,7 +6,7 @@ import { randomBytes } from "node:crypto";
 import { Worker, type Job as Delivered, type Queue } from "bullmq";
 import { ExecutorError, type Executor } from "../jobs/executor.ts";
 import type { Job, Outcome } from "../jobs/job.ts";
-import { withoutResult } from "../jobs/run-job.ts";
+import { withoutResult } from "../jobs/outcome.ts";
 import { campaignsIn, identityOf, LOST, MOST_WORKERS_LOST, openQueue, outcomesName, planKey, removeCampaign, removeForgotten, TIMES, workersIn, type CampaignCard, type Delivery, type QueuedPlan, type WorkerCard } from "./queue-data.ts";
 import { Connection } from "./redis.ts";
 import { addressOf, refusalOf } from "./refusal.ts";

@@ -17,7 +17,7 @@ export const huntCommand: Command = {
     time: { ...text, describe: "Stop after this much wall time, such as 10m. Includes shrinking" },
     vary: { type: "boolean", describe: "Also vary whatever the scenario does not state: cluster size, options, workload, network, disks, commands" },
     "default-options": { type: "boolean", describe: "With a protocol or --vary, hold the protocol's options at their defaults" },
-    "no-walks": { type: "boolean", describe: "With a protocol, take no walks (short random schedules) or focused runs" },
+    "no-walks": { type: "boolean", describe: "Take no walks (short random schedules) or focused runs" },
     "long-faults": {
       type: "boolean",
       describe: "Add runs whose faults outlast long timers, such as a lease, and runs whose clocks jump",

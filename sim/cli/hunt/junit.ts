@@ -10,7 +10,7 @@ import type { HuntResult } from "../../app/hunt/result.ts";
 import { testSuites, type TestCase } from "../output/junit.ts";
 import { auditCases } from "./mutants-report.ts";
 import { whyUntested } from "../../app/hunt/diagnostics.ts";
-import type { UndecidedRuns } from "../../app/hunt/ledger.ts";
+import type { UndecidedRuns } from "../../campaign/tally/entries.ts";
 import { repeatCommands } from "../../app/hunt/undecided.ts";
 import type { Untested } from "../../campaign/swarm/untested.ts";
 

@@ -26,7 +26,7 @@ import { shrinkCluster } from "./cluster.ts";
 import { fewerClients, scripted } from "../../campaign/shrink/script.ts";
 import { faultsOf, scriptOf, timeOf, timeText, without, withFaults, withScript } from "../../campaign/shrink/data.ts";
 import type { Fields, ScenarioData } from "../../campaign/shrink/data.ts";
-import type { Registry } from "../../campaign/jobs/run-job.ts";
+import type { Registry } from "../../scenario/load.ts";
 import { EvidenceRecorder } from "./evidence.ts";
 import { Focus, hasPins } from "./focus.ts";
 import { fewerKinds } from "./groups.ts";

@@ -3,7 +3,7 @@ import { protocols } from "../../../protocols/index.ts";
 import type { DesignSweep } from "../../../sim/campaign/design/design.ts";
 import { designJson } from "../../../sim/campaign/design/json.ts";
 import { serialExecutor, type Executor } from "../../../sim/campaign/jobs/executor.ts";
-import type { Registry } from "../../../sim/campaign/jobs/run-job.ts";
+import type { Registry } from "../../../sim/scenario/load.ts";
 import { planOf, type PlannedSweep } from "../../../sim/campaign/sweep/plan.ts";
 import { sweep } from "../../../sim/campaign/sweep/sweep.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";

@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { CampaignPlan } from "../../../sim/campaign/jobs/job.ts";
 import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
-import { SEARCHES } from "../../../sim/campaign/search/table.ts";
+import { RANGES } from "../../../sim/campaign/search/ranges/table.ts";
 import { swarmPlan } from "../../../sim/campaign/swarm/plan.ts";
 import { ms, seconds } from "../../../sim/index.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
@@ -72,7 +72,12 @@ function finds(protocol: AnyProtocol, change: Partial<CampaignPlan>, firstSeed: 
 }
 
 function without(name: string, hunt: () => boolean): boolean {
-  const applies = vi.spyOn(SEARCHES.find((row) => row.name === name)!.search, "applies").mockReturnValue(false);
+  const applies = vi
+    .spyOn(
+      RANGES.findLast((range) => range.name === name)!,
+      "applies",
+    )
+    .mockReturnValue(false);
   onTestFinished(() => applies.mockRestore());
   const isFound = hunt();
   applies.mockRestore();
@@ -84,9 +89,8 @@ test("only `longFaults` finds an eviction after 30 s in a scenario with a script
   expect([hunt(), without("longFaults", hunt)]).toEqual([true, false]);
 });
 
-test("only `slowStart` finds an overflow in a server that starts after 30 s", slow, () => {
-  const hunt = () => finds(slowServer, {}, 1, 20);
-  expect([hunt(), without("slowStart", hunt)]).toEqual([true, false]);
+test("only a slow start finds an overflow in a server that starts after 30 s", slow, () => {
+  expect([finds(slowServer, {}, 1, 20), finds(slowServer, { longFaults: undefined }, 1, 20)]).toEqual([true, false]);
 });
 
 test("from some first seeds, only `basicFaults` finds a duplicate in ten runs of a scenario", slow, () => {

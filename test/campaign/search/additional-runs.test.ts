@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { Tally } from "../../../sim/campaign/hunt/tally.ts";
-import { runJob, scenarioOf } from "../../../sim/campaign/jobs/run-job.ts";
+import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
+import { scenarioOf } from "../../../sim/campaign/jobs/scenario.ts";
 import { swarmProblem } from "../../../sim/campaign/swarm/declaration.ts";
 import { swarmPlan } from "../../../sim/campaign/swarm/plan.ts";
 import { defineProtocol, seconds, type AnyProtocol, type Swarm } from "../../../sim/protocol.ts";

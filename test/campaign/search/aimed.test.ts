@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import type { HuntResult } from "../../../sim/app/hunt/result.ts";
 import { aimedCluster } from "../../../sim/campaign/aim/cluster.ts";
-import { aimedTurn } from "../../../sim/campaign/search/aimed.ts";
+import { aimedSteps } from "../../../sim/campaign/search/budget.ts";
 import { featuresNeededBy } from "../../../sim/scenario/contract/features.ts";
 import { generationOf, swarmPlan } from "../../../sim/campaign/swarm/plan.ts";
 import { Stream } from "../../../sim/kernel/stream.ts";
@@ -93,6 +93,7 @@ test("Kafka's lossy restarts meet the options that it lists, and never its defau
 });
 
 test.each([2, 3, 4, 8])("each of %i shards has aimed walks", (shards) => {
+  const aimedTurn = (seed: number) => aimedSteps({ index: seed - 1, seed }, { orders: true, time: false }) > 0;
   const positions = Array.from({ length: 100 }, (_, index) => index + 1).filter(aimedTurn);
   expect(new Set(positions.map((position) => position % shards)).size).toBe(shards);
 });

@@ -1,7 +1,7 @@
 /** Runs in which faults never let up, and the bugs that need them. */
 import { expect, it } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
-import { scenarioOf } from "../../../sim/campaign/jobs/run-job.ts";
+import { scenarioOf } from "../../../sim/campaign/jobs/scenario.ts";
 import { swarmPlan } from "../../../sim/campaign/swarm/plan.ts";
 
 const msOf = (text = "0s"): number => parseFloat(text) * (text.endsWith("us") ? 0.001 : text.endsWith("ms") ? 1 : 1000);

@@ -2,9 +2,11 @@
 import { expect, test } from "vitest";
 import { prepared } from "../../../sim/app/load/exported.ts";
 import type { CampaignPlan } from "../../../sim/campaign/jobs/job.ts";
-import { seedRuns } from "../../../sim/campaign/jobs/run-job.ts";
-import { denseLoad } from "../../../sim/campaign/search/dense-load.ts";
-import { NOTHING } from "../../../sim/campaign/search/fold.ts";
+import { NOTHING, type SeedContext } from "../../../sim/campaign/jobs/outcome.ts";
+import { confirmUnderLoad } from "../../../sim/campaign/search/confirm/overload.ts";
+import { fold } from "../../../sim/campaign/search/fold.ts";
+import { denseLoad } from "../../../sim/campaign/search/ranges/dense-load.ts";
+import { runProposal } from "../../../sim/campaign/search/run-proposal.ts";
 import { swarmPlan } from "../../../sim/campaign/swarm/plan.ts";
 import { ms, type AnyProtocol, type Swarm } from "../../../sim/protocol.ts";
 
@@ -62,26 +64,26 @@ function gossip(isRacy: boolean, cellsPerMessage: number, swarm: Swarm = {}): An
 function runsOf(protocol: AnyProtocol, changes: Partial<CampaignPlan> = {}) {
   const protocols = { gossip: prepared(protocol) };
   const module = { name: "gossip" } as CampaignPlan["module"];
-  return seedRuns({ ...swarmPlan("gossip", protocols), module, ...changes }, { index: 24, seed: 25 }, { protocols });
+  return { plan: { ...swarmPlan("gossip", protocols), module, ...changes }, job: { index: 24, seed: 25 }, protocols };
+}
+
+const proposalsOf = (seed: SeedContext) => [...denseLoad.propose({ seed, ownRun: NOTHING, number: 1 })];
+
+function underDenseLoad(seed: SeedContext) {
+  const [proposal] = proposalsOf(seed);
+  const first = fold(NOTHING, runProposal(seed, proposal!), proposal!.countsAs!);
+  return { first, confirmed: confirmUnderLoad(seed, first) };
 }
 
 test("it finds a write that gossip skips for good", () => {
-  const { kind, failures } = denseLoad.run(runsOf(gossip(true, Infinity)), NOTHING);
+  const { kind, failures } = underDenseLoad(runsOf(gossip(true, Infinity))).confirmed;
   expect([kind, failures.map(({ name, symptom }) => [name, symptom])]).toEqual(["fail", [["converged", "diverged"]]]);
 });
 
 test("a correct gossip with 20 cells in a message misses its deadline, and passes", () => {
-  const runs = runsOf(gossip(false, 20));
-  const verdicts: string[] = [];
-  const run: typeof runs.run = (scenario, form) => {
-    const outcome = runs.run(scenario, form);
-    verdicts.push(outcome.kind);
-    return outcome;
-  };
-
-  const { kind, covered } = denseLoad.run({ ...runs, run }, NOTHING);
-  expect([verdicts, kind]).toEqual([["fail", "pass"], "pass"]);
-  expect(covered).toContain("additional denseLoad");
+  const { first, confirmed } = underDenseLoad(runsOf(gossip(false, 20)));
+  expect([first.kind, confirmed.kind]).toEqual(["fail", "pass"]);
+  expect(confirmed.covered).toContain("additional denseLoad");
 });
 
 test.each<[string, boolean, Swarm, Partial<CampaignPlan>]>([
@@ -97,5 +99,5 @@ test.each<[string, boolean, Swarm, Partial<CampaignPlan>]>([
 
 test("it does not run if the protocol's plan chooses the keys", () => {
   const planned = gossip(true, Infinity, { plan: () => ({ workload: { keys: { count: 2 } } }) });
-  expect(denseLoad.run(runsOf(planned), NOTHING)).toBe(NOTHING);
+  expect(proposalsOf(runsOf(planned))).toEqual([]);
 });

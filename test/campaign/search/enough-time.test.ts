@@ -4,7 +4,7 @@ import { protocols } from "../../../protocols/index.ts";
 import { isLiveness } from "../../../sim/campaign/checks/generated.ts";
 import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
 import { swarmPlan, swarmScenario } from "../../../sim/campaign/swarm/plan.ts";
-import { effectOf } from "../../../sim/campaign/tally/gaps.ts";
+import { effectOf } from "../../../sim/campaign/checks/gap-effects.ts";
 import { assertProperty, defineProtocol, seconds, type Request } from "../../../sim/index.ts";
 import { emptyFolder } from "../../cli/cli.ts";
 import { HOLDS } from "../../checks.ts";

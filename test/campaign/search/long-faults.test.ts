@@ -2,12 +2,14 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { protocols as bundled } from "../../../protocols/index.ts";
-import { slowStart } from "../../../sim/campaign/search/long-faults.ts";
-import { runJob, seedRuns, withoutResult } from "../../../sim/campaign/jobs/run-job.ts";
+import { withEnoughTime } from "../../../sim/campaign/search/enough-time.ts";
+import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
+import { withoutResult } from "../../../sim/campaign/jobs/outcome.ts";
 import { slowStartOf } from "../../../sim/campaign/long-faults/slow-start.ts";
 import { withLongOutage } from "../../../sim/campaign/long-faults/written-outage.ts";
 import type { Fields } from "../../../sim/campaign/swarm/data.ts";
 import { swarmPlan, swarmScenario } from "../../../sim/campaign/swarm/plan.ts";
+import type { Guard } from "../../../sim/run/drive.ts";
 import { SlowRunError } from "../../../sim/run/driving/patience.ts";
 import { assertProperty, defineInvariant, ms } from "../../../sim/index.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
@@ -270,18 +272,20 @@ test("a server that is ready after 100 ms does not start slowly, whatever its ot
         ctx.reply(request, isReady ? { type: "ok" } : { type: "fail", error: "starting" }),
     },
   };
-  expect(slowStartOf(unserved(protocol, ms(3_600_000)), undefined)?.scaledToMs).toBeUndefined();
+  const seed = unserved(protocol, ms(3_600_000));
+  expect(slowStartOf(seed, seed.watched)?.scaledToMs).toBeUndefined();
 });
 
 test("a pass survives a scaled run that is too slow, and has none under `swarm.without`", () => {
   const own = withoutResult({ index: 0, seed: 1 }, { kind: "pass" });
-  const run = (): never => {
-    throw new SlowRunError("too slow");
-  };
   const outcomeOf = (protocol: AnyProtocol) => {
-    const { plan, job, protocols, watched } = unserved(protocol, ms(30_000));
-    const runs = { ...seedRuns(plan, job, { protocols }), run };
-    return { ...slowStart.run({ ...runs, under: () => runs }, { ...own, watched }), watched: undefined };
+    const seed = unserved(protocol, ms(30_000));
+    // The probe for a slow start has no faults, and the scaled run has some.
+    const guard: Guard = (work, _, scenario) => {
+      if (scenario?.world.faults.length) throw new SlowRunError("too slow");
+      return work();
+    };
+    return { ...withEnoughTime({ ...seed, guard }, { ...own, watched: seed.watched }), watched: undefined };
   };
   expect(outcomeOf(waiting).kind).toBe("pass");
   expect(outcomeOf(waiting).checkGaps?.[0]).toMatchObject({ reason: "discarded" });

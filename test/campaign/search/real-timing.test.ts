@@ -5,7 +5,7 @@ import { beforeEach, expect, test, vi } from "vitest";
 import { protocols as bundled } from "../../../protocols/index.ts";
 import { prepared } from "../../../sim/app/load/exported.ts";
 import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
-import { asRecorded } from "../../../sim/campaign/search/own.ts";
+import { asRecorded } from "../../../sim/campaign/jobs/run-job.ts";
 import { readData } from "../../../sim/campaign/shrink/data.ts";
 import { attempter, shrink, type Attempt } from "../../../sim/campaign/shrink/shrink.ts";
 import { swarmPlan } from "../../../sim/campaign/swarm/plan.ts";

@@ -1,8 +1,9 @@
 /** Commands before a lasting outage, real ratios in `scenarios()`, affordable ratios, and a budget for walks. */
 import * as fc from "fast-check";
 import { beforeEach, expect, test, vi } from "vitest";
-import { runJob, seedRuns } from "../../../sim/campaign/jobs/run-job.ts";
-import { attempt } from "../../../sim/campaign/search/attempt.ts";
+import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
+import { generatedWith } from "../../../sim/campaign/search/ranges/range.ts";
+import { runProposal } from "../../../sim/campaign/search/run-proposal.ts";
 import { swarmPlan, swarmScenario } from "../../../sim/campaign/swarm/plan.ts";
 import { scaledTogether } from "../../../sim/campaign/timing/affordable.ts";
 import { assertProperty, ms, scenarios, withMutant } from "../../../sim/index.ts";
@@ -147,8 +148,8 @@ test("the checks that follow a quick run's commands have their full deadlines", 
   };
   const protocols = { slow };
   const kinds = [1, 2, 3, 4].map((seed) => {
-    const runs = seedRuns(swarmPlan("slow", protocols), { index: 0, seed, lean: true }, { protocols });
-    return attempt(runs, (isQuick) => runs.generate({ additional: "focused", isQuick }))!.kind;
+    const context = { plan: swarmPlan("slow", protocols), job: { index: 0, seed, lean: true }, protocols };
+    return runProposal(context, generatedWith(context, { additional: "focused" }))!.kind;
   });
   expect(kinds).toEqual(["pass", "pass", "pass", "pass"]);
 });

@@ -1,13 +1,11 @@
-import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { protocols as bundled } from "../../../protocols/index.ts";
 import type { CampaignPlan } from "../../../sim/campaign/jobs/job.ts";
 import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
 import { jobsOf, WHOLE } from "../../../sim/campaign/journal/shard.ts";
 import { attemptsIn } from "../../../sim/campaign/search/fold.ts";
-import { asRecorded } from "../../../sim/campaign/search/own.ts";
-import { positionOf, sliceAt, walkTurn } from "../../../sim/campaign/search/schedule.ts";
-import { SEARCHES } from "../../../sim/campaign/search/table.ts";
+import { asRecorded } from "../../../sim/campaign/jobs/run-job.ts";
+import { plainSlice, turnOfRange } from "../../../sim/campaign/search/budget.ts";
 import { swarmPlan } from "../../../sim/campaign/swarm/plan.ts";
 import { assertProperty, ms } from "../../../sim/index.ts";
 import type { AnyProtocol, Swarm } from "../../../sim/protocol.ts";
@@ -55,12 +53,12 @@ function huntOf(protocol: AnyProtocol, change: Partial<CampaignPlan>) {
 
 test.each([2, 3, 4, 8])("each of %i shards walks within its first three runs", (of) => {
   for (let number = 1; number <= of; number += 1)
-    expect([0, 1, 2].map(jobsOf({ number, of }, 501)).map(positionOf).some(walkTurn)).toBe(true);
+    expect([0, 1, 2].map(jobsOf({ number, of }, 501)).some((job) => plainSlice(job, 0, false))).toBe(true);
 });
 
 test("the first 64 runs take each of 32 slices once", () => {
   const upTo = (length: number) => Array.from({ length }, (_, at) => at + 1);
-  expect(upTo(64).filter(walkTurn).map(sliceAt)).toEqual(upTo(32));
+  expect(upTo(64).flatMap((seed) => plainSlice({ index: seed - 1, seed }, 0, false)?.number ?? [])).toEqual(upTo(32));
 });
 
 test("the same searches are due from any first seed, and a shard has the whole hunt's outcomes", () => {
@@ -128,9 +126,17 @@ test("a hunt counts its further work, and names the searches that it was too sho
   expect(longer).not.toContain("; walks;");
 });
 
-test("the table in the file's header has every search, in order", () => {
-  const source = readFileSync(new URL("../../../sim/campaign/search/table.ts", import.meta.url), "utf8");
-  expect(source.match(/(?<=^ \* \| `)\w+/gm)).toEqual(SEARCHES.map(({ name }) => name));
+test.each([1_000, 2_000, 7_000, 48_000])("a range whose runs take %i steps gets 1,000 for each job", (steps) => {
+  const turns = [...Array(672).keys()].flatMap((index) => turnOfRange({ steps }, { index, seed: 1 }) ?? []);
+  expect(turns).toEqual(Array.from({ length: 672_000 / steps }, (_, at) => at + 1));
+});
+
+test("--no-walks takes none, also for a protocol that depends on time", () => {
+  const leased = beats({ assumes: { clockError: "100ms" } });
+  const walksOf = (change: Partial<CampaignPlan>) =>
+    huntOf(leased, { longFaults: "fail", ...change }).from(1, 1, { number: 6, of: 6 })[0]!.operations?.walks;
+  expect(walksOf({})).toBeGreaterThan(0);
+  expect(walksOf({ skipsWalks: true })).toBeUndefined();
 });
 
 test.each(Object.keys(bundled))("%s survives the basic faults that its first runs lack", slow, (name) => {

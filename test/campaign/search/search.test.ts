@@ -1,7 +1,8 @@
 // @module-tag programs
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { runJob, scenarioOf } from "../../../sim/campaign/jobs/run-job.ts";
+import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
+import { scenarioOf } from "../../../sim/campaign/jobs/scenario.ts";
 import { planHunt, type HuntTarget } from "../../../sim/app/hunt/plan.ts";
 import { folders } from "../../guests/async/support.ts";
 import { programTest } from "../../guests/programs/support.ts";

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
-import { runJob, scenarioOf } from "../../../sim/campaign/jobs/run-job.ts";
+import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
+import { scenarioOf } from "../../../sim/campaign/jobs/scenario.ts";
 import { swarmProblem } from "../../../sim/campaign/swarm/declaration.ts";
 import { exceedsGuarantees } from "../../../sim/campaign/checks/plan.ts";
 import { quickScenario, swarmPlan } from "../../../sim/campaign/swarm/plan.ts";

@@ -29,7 +29,7 @@ async function hunt(source: string, ...flags: string[]) {
   writeFileSync(join(cwd, "package.json"), '{ "type": "module" }');
   writeFileSync(join(cwd, "lease.ts"), source);
 
-  const { stdout, stderr } = await splitbrain(["hunt", "./lease.ts", "--no-walks", "--json", ...flags], { cwd });
+  const { stdout, stderr } = await splitbrain(["hunt", "./lease.ts", "--json", ...flags], { cwd });
   return { output: stdout + stderr, ...(JSON.parse(stdout) as Partial<HuntResult>) };
 }
 
@@ -58,9 +58,10 @@ describe("the manual's lease", { timeout: 120_000 }, () => {
     expect(bounded.verdict).toBe("pass");
   });
 
-  test("has no such runs with --no-long-faults", async () => {
-    const { searches = {} } = await hunt(assuming('clockError: "200ms"'), "--runs", "8", "--no-long-faults");
-    expect(Object.keys(searches)).toEqual([]);
+  test("has no long faults with --no-long-faults, and no walks with --no-walks", async () => {
+    const bounded = assuming('clockError: "200ms"');
+    expect((await hunt(bounded, "--runs", "8", "--no-long-faults", "--no-walks")).searches).toBeUndefined();
+    expect((await hunt(bounded, "--runs", "8", "--no-walks")).operations!.walks).toBeUndefined();
   });
 
   test("a misspelt bound is refused", async () => {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { withoutResult } from "../../../sim/campaign/jobs/run-job.ts";
+import { withoutResult } from "../../../sim/campaign/jobs/outcome.ts";
 import { foldedHeals, narrowerClogs } from "../../../sim/campaign/shrink/clogs.ts";
 import { faultsOf, readData, type Fields } from "../../../sim/campaign/shrink/data.ts";
 import type { Observation } from "../../../sim/campaign/shrink/observe.ts";

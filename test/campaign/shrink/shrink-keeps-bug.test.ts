@@ -1,6 +1,7 @@
 /** A shrunk scenario must stop failing once the bug is fixed. The shrinker sees only the broken protocol, as with a user's. */
 import { expect, test } from "vitest";
-import { runJob, scenarioOf } from "../../../sim/campaign/jobs/run-job.ts";
+import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
+import { scenarioOf } from "../../../sim/campaign/jobs/scenario.ts";
 import { readData, without, writeData, type Fields } from "../../../sim/campaign/shrink/data.ts";
 import { attempter, shrink } from "../../../sim/campaign/shrink/shrink.ts";
 import { swarmPlan } from "../../../sim/campaign/swarm/plan.ts";

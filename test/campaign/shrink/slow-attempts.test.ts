@@ -1,7 +1,7 @@
 /** How the shrinker spends slow attempts. */
 import { expect, test } from "vitest";
 import type { Outcome } from "../../../sim/campaign/jobs/job.ts";
-import { withoutResult } from "../../../sim/campaign/jobs/run-job.ts";
+import { withoutResult } from "../../../sim/campaign/jobs/outcome.ts";
 import { scriptOf, withScript, type Fields, type ScenarioData } from "../../../sim/campaign/shrink/data.ts";
 import { Search } from "../../../sim/campaign/shrink/search.ts";
 

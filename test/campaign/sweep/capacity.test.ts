@@ -1,7 +1,8 @@
 /** Capacity and utilisation against queueing theory. */
 import { expect, test } from "vitest";
 import { shardsFor } from "../../../sim/campaign/capacity/shards.ts";
-import { runJob, scenarioOf } from "../../../sim/campaign/jobs/run-job.ts";
+import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
+import { scenarioOf } from "../../../sim/campaign/jobs/scenario.ts";
 import { defineProtocol, ms } from "../../../sim/protocol.ts";
 import { run } from "../../runs.ts";
 import { slowCases } from "../../cases.ts";

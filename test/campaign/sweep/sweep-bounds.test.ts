@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { serialExecutor } from "../../../sim/campaign/jobs/executor.ts";
 import type { Outcome } from "../../../sim/campaign/jobs/job.ts";
-import { withoutResult } from "../../../sim/campaign/jobs/run-job.ts";
+import { withoutResult } from "../../../sim/campaign/jobs/outcome.ts";
 import { noteTexts } from "../../../sim/campaign/sweep/notes.ts";
 import { pageData } from "../../../sim/campaign/sweep/page.ts";
 import { planOf } from "../../../sim/campaign/sweep/plan.ts";

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { ShrinkTime } from "../../../sim/app/hunt/shrink-time.ts";
 import { Tally } from "../../../sim/campaign/hunt/tally.ts";
-import { withoutResult } from "../../../sim/campaign/jobs/run-job.ts";
+import { withoutResult } from "../../../sim/campaign/jobs/outcome.ts";
 import { isOtherWording, wordsOfMessage } from "../../../sim/explain/free-text.ts";
 import { folderWith } from "../../services/compose/support.ts";
 import { splitbrain } from "../cli.ts";

@@ -5,7 +5,7 @@ import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { branchOrRepeat } from "../../../sim/campaign/jobs/branches.ts";
-import { withoutResult } from "../../../sim/campaign/jobs/run-job.ts";
+import { withoutResult } from "../../../sim/campaign/jobs/outcome.ts";
 import { buildFolder } from "../../../sim/guests/programs/build.ts";
 import { findIn } from "../../../sim/guests/programs/search-path.ts";
 import { storedBytes } from "../../../sim/guests/programs/snapshots/store.ts";

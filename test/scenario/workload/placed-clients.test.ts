@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { withVariations } from "../../../sim/campaign/hunt/variation.ts";
 import { journalLine, readJournal } from "../../../sim/campaign/journal/journal.ts";
-import { scenarioOf } from "../../../sim/campaign/jobs/run-job.ts";
+import { scenarioOf } from "../../../sim/campaign/jobs/scenario.ts";
 import { run } from "../../../sim/index.ts";
 import { load } from "../../../sim/scenario/load.ts";
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
-import { scenarioOf } from "../../../sim/campaign/jobs/run-job.ts";
+import { scenarioOf } from "../../../sim/campaign/jobs/scenario.ts";
 import { planHunt } from "../../../sim/app/hunt/plan.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { folders } from "../../guests/async/support.ts";

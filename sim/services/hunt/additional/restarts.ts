@@ -2,9 +2,8 @@
  * A scenario without request templates passes although an instance never starts again. The hunt repeats such a run with
  * `recovers.restarts`, and saves that as a failure that does not count.
  */
-import type { Result } from "../../../campaign/jobs/branches.ts";
-import { withText } from "../../../campaign/search/attempt.ts";
-import type { SearchRow, SeedRuns } from "../../../campaign/search/search.ts";
+import { scenarioOf } from "../../../campaign/jobs/scenario.ts";
+import type { Effort, Proposals, Turn } from "../../../campaign/search/proposer.ts";
 import { readData, writeData, type Fields } from "../../../campaign/shrink/data.ts";
 import { load } from "../../../scenario/load.ts";
 import { RECOVERS } from "../../../scenario/services/config.ts";
@@ -17,17 +16,17 @@ declare module "../../../campaign/jobs/job.ts" {
   }
 }
 
-function withSavedRestart(runs: SeedRuns, { hasFailedRestart, ...usual }: Result): Result {
-  if (hasFailedRestart === undefined || usual.kind !== "pass" || usual.advisory !== undefined) return usual;
-  const { source, deployment } = runs.scenarioWith();
-  if (deployment?.recoversWithinNs === undefined) return usual;
+export function* failedRestart({ seed: { plan, job, protocols }, ownRun }: Turn): Proposals<Effort> {
+  if (ownRun.hasFailedRestart === undefined || ownRun.kind !== "pass") return {};
+  const { source, deployment } = scenarioOf(plan, job, protocols);
+  if (deployment?.recoversWithinNs === undefined) return {};
 
   const data = readData(source);
   const recovers = { within: formatDuration(deployment.recoversWithinNs), restarts: true };
   const text = writeData({ ...data, expect: { ...(data["expect"] as Fields), [RECOVERS]: recovers } });
-  const scenario = load({ text, file: runs.plan.file, protocols: runs.protocols });
-  const { kind, failures, digest, outputDigest } = withText(runs.run(scenario, { isFull: true }), scenario);
-  return kind === "fail" ? { ...usual, advisory: { failures, digest, ...(outputDigest && { outputDigest }) } } : usual;
-}
+  const run = yield { scenario: () => load({ text, file: plan.file, protocols }), isFull: true };
+  if (run?.kind !== "fail") return {};
 
-export const failedRestarts: SearchRow = { name: "restarts", search: { applies: () => true, run: withSavedRestart } };
+  const { failures, digest, outputDigest } = run;
+  return { advisory: { failures, digest, ...(outputDigest && { outputDigest }) } };
+}

@@ -3,26 +3,27 @@
  * tenth job generates the first ten scenarios again, and adds one run for each kind that none of them has.
  *
  * A hunt of a protocol (`plan.swarm`) generates that run. A hunt of a written scenario narrows its `random` fault to
- * the kind. A `Forms` is a function that gives the run's scenario, with short deadlines (`isQuick`) or with the real
- * ones, or undefined if it has no such form. See `attempt.ts`. `SeedRuns` builds the scenarios of one seed.
+ * the kind.
  */
-import type { AnyProtocol } from "../../protocol.ts";
-import { drawable } from "../../scenario/random/kinds.ts";
-import { namedKeys } from "../coverage/covered.ts";
-import { fixedTiming, ifValid } from "../long-faults/scenarios.ts";
-import { readData } from "../shrink/data.ts";
-import { nodeNames } from "../swarm/cluster.ts";
-import { isFields, type Fields, type SwarmData } from "../swarm/data.ts";
-import { anyTarget, fault, type Stage } from "../swarm/faults/patterns.ts";
-import { featuresOf } from "../../scenario/contract/features.ts";
-import type { Generation } from "../swarm/generate.ts";
-import { hasQuickForm, statedIn, type PlannedScenario } from "../swarm/plan.ts";
-import { attempt, type Forms } from "./attempt.ts";
-import { fold } from "./fold.ts";
-import type { Search, Searched, SeedRuns } from "./search.ts";
-import { excludedFeatures } from "../../scenario/contract/assumptions.ts";
+import type { AnyProtocol } from "../../../protocol.ts";
+import { drawable } from "../../../scenario/random/kinds.ts";
+import { forSeed } from "../../arbitraries/seed-plan.ts";
+import { scenarioOf } from "../../jobs/scenario.ts";
+import { fixedTiming, ifValid } from "../../long-faults/scenarios.ts";
+import { readData } from "../../shrink/data.ts";
+import { nodeNames } from "../../swarm/cluster.ts";
+import { isFields, type Fields, type SwarmData } from "../../swarm/data.ts";
+import { anyTarget, fault, type Stage } from "../../swarm/faults/patterns.ts";
+import { featuresOf } from "../../../scenario/contract/features.ts";
+import type { Generation } from "../../swarm/generate.ts";
+import { hasQuickForm, statedIn, type PlannedScenario } from "../../swarm/plan.ts";
+import { positionOf } from "../budget.ts";
+import type { Proposal } from "../proposer.ts";
+import type { SeedContext } from "../../jobs/outcome.ts";
+import { generatedWith, type Range } from "./range.ts";
+import { excludedFeatures } from "../../../scenario/contract/assumptions.ts";
 
-export const FIRST_RUNS = 10;
+const FIRST_RUNS = 10;
 
 /** By kind: the fault's target and settings. */
 const BASIC_FAULTS = {
@@ -73,10 +74,10 @@ function kindsOf(scenario: PlannedScenario | undefined): Kind[] {
  * The kinds that no first run has, and that the protocol does not exclude. Those runs may be in other workers or
  * shards, so their scenarios are generated again.
  */
-function missingIn(firstRuns: readonly SeedRuns[]): Kind[] {
+function missingIn(firstRuns: readonly SeedContext[]): Kind[] {
   let missing = KINDS;
-  for (const runs of firstRuns) {
-    const scenario = ifValid(() => runs.scenarioWith());
+  for (const { plan, job, protocols } of firstRuns) {
+    const scenario = ifValid(() => scenarioOf(plan, job, protocols));
     const coveredOrExcluded = [...kindsOf(scenario), ...(scenario ? excludedFeatures(scenario.protocol) : [])];
     missing = missing.filter((kind) => !coveredOrExcluded.includes(kind));
     if (missing.length === 0) break;
@@ -84,47 +85,45 @@ function missingIn(firstRuns: readonly SeedRuns[]): Kind[] {
   return missing;
 }
 
-/** A generated scenario whose only fault is of this kind. */
-function generatedWith(runs: SeedRuns, kind: Kind, { slowStart, scaledToMs }: Searched): Forms {
-  // A slow protocol needs the stretched timescale that its seed's run has found (`slowStart`).
-  const change = { ...(scaledToMs !== undefined && slowStart), ...onlyFault(kind), hasRealTiming: true };
-  return (isQuick) =>
-    isQuick && !hasQuickForm(runs.plan) ? undefined : ifValid(() => runs.generate({ ...change, isQuick }));
+/** A generated scenario whose only fault is of this kind. A slow protocol needs the timescale of its `slowStart`. */
+function generatedWithOnly(kind: Kind, seed: SeedContext, slowStart: Partial<Generation> | undefined): Proposal {
+  const proposal = generatedWith(seed, { ...slowStart, ...onlyFault(kind), hasRealTiming: true });
+  return hasQuickForm(seed.plan) ? proposal : { scenario: proposal.scenario };
 }
 
 /** The scenario's `random` fault, narrowed to this kind. Its other limits stay. */
-function writtenWith(runs: SeedRuns, kind: Kind): Forms {
+function writtenWithOnly(kind: Kind, { plan, job, protocols }: SeedContext): Proposal {
   const allows = ({ random }: Fields): boolean => isFields(random) && [random["kinds"] ?? kind].flat().includes(kind);
-  const index = statedIn(runs.plan).faults?.findIndex(allows) ?? -1;
+  const index = statedIn(plan).faults?.findIndex(allows) ?? -1;
   const narrowed = [{ path: `faults.${index}.random.kinds`, value: `[${kind}]` }];
-  return (isQuick) => (isQuick || index < 0 ? undefined : ifValid(() => runs.scenarioWith(narrowed)));
+  return { scenario: () => (index < 0 ? undefined : ifValid(() => scenarioOf(plan, job, protocols, narrowed))) };
 }
 
-export const basicFaults: Search = {
+export const basicFaults: Range = {
+  name: "basicFaults",
+
   // A scenario that expects a violation, or pins its timing, depends on its own faults.
   applies({ plan }) {
     if (plan.basicFaults !== true) return false;
     return (plan.swarm ? plan.swarm.faultLengthMs : fixedTiming(plan)) === undefined;
   },
-  run(runs, soFar) {
-    const { plan, job, means } = runs;
-    const seeds = Array.from({ length: FIRST_RUNS }, (_, back) => job.seed - back).filter((seed) => seed >= 0);
-    const firstRuns = seeds.map((seed) => runs.under(means.property?.planOf(seed) ?? plan, seed));
 
-    let outcome = soFar;
+  *propose({ seed, ownRun }) {
+    const { plan, job } = seed;
+    if (positionOf(job) !== FIRST_RUNS) return;
+
+    const seeds = Array.from({ length: FIRST_RUNS }, (_, back) => job.seed - back).filter((number) => number >= 0);
+    const firstRuns = seeds.map((number) => forSeed(seed, number));
+
     for (const kind of missingIn(firstRuns)) {
-      // A generated cluster, its links or its options may rule the kind out.
-      const choices = plan.swarm
-        ? firstRuns.map((firstRun) => generatedWith(firstRun, kind, soFar))
-        : [writtenWith(runs, kind)];
-      // The `false` selects the form with the real deadlines.
-      const forms = choices.find((choice) => kindsOf(choice(false)).includes(kind));
-      const run = forms && attempt(runs, forms);
-      const covers = [...namedKeys("additional", ["basicFaults"]), ...namedKeys("uses", [kind])];
-      // `fold` adds the run to the seed's outcome: a failure replaces it, and a pass adds `covers` to its coverage.
-      outcome = fold(outcome, run, { name: "basicFaults", covers });
-      if (outcome.kind === "fail") break;
+      // A generated cluster, its links or its options may rule the kind out, so each of the first seeds is tried.
+      for (const firstRun of plan.swarm ? firstRuns : [seed]) {
+        const proposal = plan.swarm ? generatedWithOnly(kind, firstRun, ownRun.slowStart) : writtenWithOnly(kind, seed);
+        if (!kindsOf(proposal.scenario()).includes(kind)) continue;
+
+        yield { ...proposal, countsAs: { name: "basicFaults", uses: [kind] } };
+        break;
+      }
     }
-    return outcome;
   },
 };

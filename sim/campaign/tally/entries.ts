@@ -1,21 +1,22 @@
 /**
- * Makes the entries of a hunt's ledger (`campaign/tally/ledger.ts`), and derives the result's fields from them. Each
- * rule about what a pass needs is here, once, for the command line and the library.
+ * Makes the entries of a hunt's ledger (`ledger.ts`), and derives the result's fields from them. Each
+ * rule about what a pass needs is here, once, for the command line, the library and the browser.
  */
-import { gapText, itemsOfGap } from "../../campaign/checks/report.ts";
-import { isAborted } from "../../campaign/hunt/as-written.ts";
-import type { HuntReport } from "../../campaign/hunt/tally.ts";
-import type { CampaignPlan, OutcomeKind } from "../../campaign/jobs/job.ts";
-import type { Untested } from "../../campaign/swarm/untested.ts";
-import { effectOf, type CountedGap, isLesser, neverChecked } from "../../campaign/tally/gaps.ts";
-import type { LedgerEntry } from "../../campaign/tally/ledger.ts";
-import { verdictOfRuns } from "../../campaign/tally/tally.ts";
+import { gapText, itemsOfGap } from "../checks/report.ts";
+import { isAborted } from "../hunt/as-written.ts";
+import type { HuntReport } from "../hunt/tally.ts";
+import type { CampaignPlan, OutcomeKind } from "../jobs/job.ts";
+import type { Untested } from "../swarm/untested.ts";
+import { effectOf } from "../checks/gap-effects.ts";
+import { type CountedGap, isLesser, neverChecked } from "./gaps.ts";
+import type { LedgerEntry } from "./ledger.ts";
+import { verdictOfRuns } from "./tally.ts";
 import { checkLabel, whyText, gapReasons, type GapReason } from "../../explain/remarks/checks.ts";
 import { MIN_ATTEMPTS } from "../../observe/checks/rules/answers.ts";
 import { stateHint } from "../../scenario/outcome/invariant-gaps.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import { countOf } from "../../text/units.ts";
-import { isLiveness } from "../../campaign/checks/generated.ts";
+import { isLiveness } from "../checks/generated.ts";
 
 /** An entry with the facts that the result's fields need. */
 export interface Entry extends LedgerEntry {
@@ -57,13 +58,10 @@ export const choosesChecks = ({ plan, protocol }: RecordedHunt): boolean =>
 
 /** The entries that follow from the runs' outcomes. */
 export function entriesOfRuns(hunt: RecordedHunt, report: HuntReport, isIncomplete: boolean): Entry[] {
-  const { runs, failures, checked = {}, checkGaps = [] } = report;
-  const entries: Entry[] = [];
-  for (const { name, message, runs: failedRuns } of failures) {
-    entries.push({ dimension: "checks", name, status: "failed", reason: message, runs: failedRuns });
-  }
+  const { runs, checked = {}, checkGaps = [] } = report;
+  const entries = entriesOfVerdicts(report, choosesChecks(hunt) ? MAX_UNKNOWN_SHARE : 0);
   if (isIncomplete) entries.push(unknown("shards", runs, "some runs are missing", "Run the missing shards."));
-  entries.push(...undecidedEntries(hunt, report), ...missingEvidence(hunt, report), ...undecidedLimits(hunt, report));
+  entries.push(...missingEvidence(hunt, report), ...undecidedLimits(hunt, report));
   entries.push(...undecidedGuarantees(hunt, report));
 
   for (const [name, count] of Object.entries(checked)) {
@@ -92,8 +90,20 @@ export function undecidedRuns({ withoutVerdict, asWritten }: HuntReport): Undeci
   return isKnown ? huntRuns : [{ kind, message, seed, runs: 1, isAsWritten: true }, ...huntRuns];
 }
 
-function undecidedEntries(hunt: RecordedHunt, report: HuntReport): Entry[] {
-  const isTolerated = verdictOfRuns(report, choosesChecks(hunt) ? MAX_UNKNOWN_SHARE : 0) !== "unknown";
+/**
+ * The runs that failed, and those without a verdict, of which `unknownShare` are tolerated. That is all of a sweep's
+ * ledger, because a sweep runs its scenarios as they are written.
+ */
+export function entriesOfVerdicts(report: HuntReport, unknownShare = 0): Entry[] {
+  const failed = report.failures.map(({ name, message, runs }): Entry => ({
+    dimension: "checks",
+    name,
+    status: "failed",
+    reason: message,
+    runs,
+  }));
+
+  const isTolerated = verdictOfRuns(report, unknownShare) !== "unknown";
   const entries = undecidedRuns(report).map((undecided): Entry => {
     const { kind, runs, seed, message, isAsWritten } = undecided;
     const which = isAsWritten ? "the scenario as written" : `${runs} of ${countOf(report.runs, "run")}`;
@@ -102,7 +112,7 @@ function undecidedEntries(hunt: RecordedHunt, report: HuntReport): Entry[] {
     return { dimension: "runs", name: kind, status, reason, runs, undecided };
   });
   if (report.runs === 0) entries.push(unknown("runs", 0, "no run finished", "Allow more time."));
-  return entries;
+  return [...failed, ...entries];
 }
 
 const NO_PROOF = "so the runs do not show that";

@@ -14,34 +14,33 @@
  * unmutated protocol passes the same scenario.
  *
  * Durations are *tied* if the protocol depends on their ratios. `factor` is a duration's length in the lead divided by
- * its usual length. `soFar` is the seed's outcome from the earlier searches, and a
- * failure's `walked` is the text of its scenario if the seed alone does not generate it.
+ * its usual length. A failure's `walked` is the text of its scenario if the seed alone does not generate it.
  */
-import { remark } from "../../explain/remarks/remark.ts";
-import { Stream } from "../../kernel/stream.ts";
-import { NS_PER_MS } from "../../kernel/time.ts";
-import { unmutated } from "../../protocol/variants/unmutated.ts";
-import { loadFor } from "../../scenario/load.ts";
-import { Dice } from "../../scenario/random/dice.ts";
-import { withChecksOf } from "../checks/account.ts";
-import type { Failure } from "../jobs/job.ts";
-import { fixedTiming, ifAllowed, ifValid } from "../long-faults/scenarios.ts";
-import { assumedLimitNs } from "../../scenario/contract/assumptions.ts";
-import { readData, writeData } from "../shrink/data.ts";
-import { compact, omit, type Fields, type SwarmData } from "../swarm/data.ts";
-import type { Generation } from "../swarm/generate.ts";
-import { mergeOptions, readOptions } from "../swarm/written-options.ts";
-import { generationOf, type PlannedScenario } from "../swarm/plan.ts";
-import { withinMs } from "../swarm/timeline.ts";
-import { scaledTogether } from "../timing/affordable.ts";
-import { missingMs } from "../timing/deadlines.ts";
-import { factorsOf, hasOwnTiming, keepsRatios, tiedIn, withoutTied } from "../timing/durations.ts";
-import { attempt, withText, type Forms } from "./attempt.ts";
-import { fold } from "./fold.ts";
-import { followUpsAt, positionOf } from "./schedule.ts";
-import type { Search, Searched, SeedRuns } from "./search.ts";
+import { remark } from "../../../explain/remarks/remark.ts";
+import { Stream } from "../../../kernel/stream.ts";
+import { NS_PER_MS } from "../../../kernel/time.ts";
+import { unmutated } from "../../../protocol/variants/unmutated.ts";
+import { loadFor } from "../../../scenario/load.ts";
+import { Dice } from "../../../scenario/random/dice.ts";
+import type { Failure } from "../../jobs/job.ts";
+import { fixedTiming, ifAllowed, ifValid } from "../../long-faults/scenarios.ts";
+import { assumedLimitNs } from "../../../scenario/contract/assumptions.ts";
+import { readData, writeData } from "../../shrink/data.ts";
+import { compact, omit, type Fields, type SwarmData } from "../../swarm/data.ts";
+import type { Generation } from "../../swarm/generate.ts";
+import { mergeOptions, readOptions } from "../../swarm/written-options.ts";
+import { generationOf, swarmScenario, type PlannedScenario } from "../../swarm/plan.ts";
+import { withinMs } from "../../swarm/timeline.ts";
+import { scaledTogether } from "../../timing/affordable.ts";
+import { missingMs } from "../../timing/deadlines.ts";
+import { factorsOf, hasOwnTiming, keepsRatios, tiedIn, withoutTied } from "../../timing/durations.ts";
+import { slowerWorldsOf } from "../budget.ts";
+import { fold, withEffort, type SeedOutcome } from "../fold.ts";
+import { inBothForms, type Proposal } from "../proposer.ts";
+import type { SeedContext } from "../../jobs/outcome.ts";
+import { runProposal } from "../run-proposal.ts";
 
-const NAME = "realTiming";
+export const REAL_TIMING = "realTiming";
 /** The limit on the estimated events of all slower worlds of one lead. */
 const BUDGET = 150_000;
 /** The estimated events that a scaled-down world aims for. It is small, because shrinking repeats it many times. */
@@ -55,55 +54,43 @@ const OUTAGE = 1.25;
 interface Lead extends Generation {
   readonly failure: Failure;
   readonly data: SwarmData;
+  /** True: its durations have their real ratios, and only its deadline was too short. */
+  readonly hasRatios: boolean;
 }
 
-export const realTiming: Search = {
-  applies: ({ plan }) => plan.swarm !== undefined && !plan.swarm.hasRealTiming,
-  run(runs, soFar) {
-    const [failure] = soFar.failures;
-    if (failure === undefined || failure.minimal !== undefined) return soFar;
+/** Undefined if the outcome has no failure, or one that counts as it is. */
+export function leadIn({ plan, job, protocols }: SeedContext, { failures: [failure] }: SeedOutcome): Lead | undefined {
+  if (plan.swarm === undefined || plan.swarm.hasRealTiming) return undefined;
+  if (failure === undefined || failure.minimal !== undefined) return undefined;
 
-    const plan = runs.means.property?.planOf(runs.job.seed) ?? runs.plan;
-    const generation = generationOf(plan, runs.protocols);
-    if (!hasOwnTiming(generation.protocol)) return soFar;
+  const generation = generationOf(plan, protocols);
+  if (!hasOwnTiming(generation.protocol)) return undefined;
 
-    const lead: Lead = { ...generation, failure, data: readData(failure.walked ?? runs.generate({}).source) };
-    const hasRatios = keepsRatios(lead.protocol, lead.data.options, lead.stated.options);
-    if (hasRatios && !isDeadlineTooShort(lead)) return soFar;
+  const data: SwarmData = readData(failure.walked ?? swarmScenario(plan, job, protocols).source);
+  const hasRatios = keepsRatios(generation.protocol, data.options, generation.stated.options);
+  const lead = { ...generation, failure, data, hasRatios };
+  return hasRatios && !isDeadlineTooShort(lead) ? undefined : lead;
+}
 
-    const realOutcome = repeatWithRealTiming(runs, soFar);
-    if (hasRatios || realOutcome.kind === "fail") return realOutcome;
+/** Steps 2 and 3. `real` is the seed's outcome with the real timing, which has no failure. */
+export function followLead(seed: SeedContext, lead: Lead, real: SeedOutcome): SeedOutcome {
+  if (lead.hasRatios) return real;
 
-    const mayScale = (plan.longFaults ?? runs.means.generator) !== undefined;
-    const slower = mayScale && fixedTiming(plan) === undefined ? inSlowerWorlds(runs, lead, realOutcome) : undefined;
-    const outcome = slower ?? realOutcome;
-    if (outcome.kind === "fail") return outcome;
+  const { plan } = seed;
+  const mayScale = (plan.longFaults ?? plan.isBasic) !== undefined && fixedTiming(plan) === undefined;
+  const slower = mayScale ? inSlowerWorlds(seed, lead, real) : undefined;
+  if (slower?.kind === "fail") return slower;
 
-    const lacksLongFaults = shortenedIn(lead).length > 0 && slower === undefined;
-    const figures = { name: failure.name, scenario: writeData(lead.data), lacksLongFaults };
-    return { ...outcome, remarks: [...(outcome.remarks ?? []), remark("timing.unconfirmed", "", figures)] };
-  },
-};
+  const lacksLongFaults = shortenedIn(lead).length > 0 && slower === undefined;
+  const figures = { name: lead.failure.name, scenario: writeData(lead.data), lacksLongFaults };
+  return withEffort(slower ?? real, { remarks: [remark("timing.unconfirmed", "", figures)] });
+}
 
 /** Whether the lead missed a deadline that is shorter than the protocol's real timing needs. */
 function isDeadlineTooShort({ protocol, profile, failure: { name }, data }: Lead): boolean {
   if (name !== "progress" && name !== "converged") return false;
   const options = readOptions(protocol, data.options ?? {});
   return missingMs({ protocol, profile, options }, withinMs(data.expect ?? {}, name)) > 0;
-}
-
-/**
- * Runs the whole job again with real timing. Its options are generated again, as its faults and checks depend on
- * them.
- */
-function repeatWithRealTiming(runs: SeedRuns, soFar: Searched): Searched {
-  const real = runs.under({ ...runs.plan, swarm: { ...runs.plan.swarm!, hasRealTiming: true } });
-  const again = real.runAll();
-  const counted = withChecksOf(again, NAME, again);
-  if (again.kind === "fail") return again.failures[0]?.minimal ? counted : withText(counted, real.generate({}));
-  // A journal is verified by repeating the seed's original run. So keep that run's digest, unless it is what failed.
-  const { kind, digest, message } = soFar.kind === "fail" ? (soFar.beforeFailure ?? again) : soFar;
-  return { ...counted, kind, digest, message };
 }
 
 /** The durations that the lead shortened to less than half of their usual length. */
@@ -115,26 +102,26 @@ const shortenedIn = ({ protocol, data, stated }: Lead) =>
  * a shortened duration. The first has the lead's seed. Returns `soFar` with those runs, or undefined if there was
  * none.
  */
-function inSlowerWorlds(runs: SeedRuns, lead: Lead, soFar: Searched): Searched | undefined {
+function inSlowerWorlds(seed: SeedContext, lead: Lead, soFar: SeedOutcome): SeedOutcome | undefined {
   const { protocol, stated, data, failure } = lead;
   const shortened = shortenedIn(lead);
   const { scenario, backgroundEvents } = soFar.watched ?? {};
-  if (shortened.length === 0 || scenario?.generated === undefined || runs.job.recorded) return undefined;
+  if (shortened.length === 0 || scenario?.generated === undefined || seed.job.recorded) return undefined;
 
   const { timescaleMs, hasOwnPace } = scenario.generated;
   const eventsPerNs = (hasOwnPace ? soFar.events : backgroundEvents!) / scenario.world.duration;
   const eventsOf = ({ world }: PlannedScenario): number => eventsPerNs * world.duration;
   const realOptions = mergeOptions(protocol, withoutTied(protocol, data.options ?? {}), stated.options);
-  const dice = new Dice(new Stream(`${runs.job.seed}/timing`));
-  const isMutant = (runs.plan.mutant ?? data.options?.["mutant"] ?? unmutated(protocol)) !== undefined;
+  const dice = new Dice(new Stream(`${seed.job.seed}/timing`));
+  const isMutant = (seed.plan.mutant ?? data.options?.["mutant"] ?? unmutated(protocol)) !== undefined;
 
-  let outcome: Searched | undefined;
+  let outcome: SeedOutcome | undefined;
   let eventsLeft = BUDGET;
-  for (let turn = 0; turn < followUpsAt(positionOf(runs.job)) && outcome?.kind !== "fail"; turn += 1) {
+  for (let turn = 0; turn < slowerWorldsOf(seed.job) && outcome?.kind !== "fail"; turn += 1) {
     const { path, usualNs, factor } = dice.pick(shortened);
-    const seedRuns = turn === 0 ? runs : runs.under(runs.plan, dice.whole(1, 1_000_000));
+    const worldSeed = turn === 0 ? seed : { ...seed, job: { ...seed.job, seed: dice.whole(1, 1_000_000) } };
     const worldsAt = (scale: number, options: Fields): SlowerWorld[] =>
-      slowerWorlds(seedRuns, lead, options, timescaleMs, [
+      slowerWorlds(worldSeed, lead, options, timescaleMs, [
         { additional: failure.additional, scaledToMs: Math.ceil((scale * timescaleMs) / factor) },
         { kind: "outlasting", outageMs: Math.ceil((OUTAGE * scale * usualNs) / NS_PER_MS) },
       ]);
@@ -153,27 +140,25 @@ function inSlowerWorlds(runs: SeedRuns, lead: Lead, soFar: Searched): Searched |
     const world = worlds.find(({ quick }) => eventsOf(quick) <= eventsLeft);
     if (world === undefined) continue;
     eventsLeft -= eventsOf(world.quick);
-    const slowerRun = attempt(seedRuns, world.forms, { mostEvents: MAX_OVERRUN * BUDGET });
+    const slowerRun = runProposal(worldSeed, { ...world, mostEvents: MAX_OVERRUN * BUDGET });
     const isScaledFailure = scale !== 1 && slowerRun?.kind === "fail";
-    if (isScaledFailure && !passesUnmutated(seedRuns, protocol, slowerRun.failures[0]!)) continue;
+    if (isScaledFailure && !passesUnmutated(worldSeed, protocol, slowerRun.failures[0]!)) continue;
     const longFault = { name: path, delayNs: Math.round(scale * usualNs), isOption: true } as const;
-    outcome = fold(outcome ?? soFar, slowerRun, { name: NAME, cause: { longFault }, sharesTimers: scale === 1 });
+    outcome = fold(outcome ?? soFar, slowerRun, { name: REAL_TIMING, cause: { longFault }, sharesTimers: scale === 1 });
   }
   return outcome;
 }
 
 /** Whether the failing scenario passes without the mutant. */
-function passesUnmutated(runs: SeedRuns, protocol: Lead["protocol"], { walked }: Failure): boolean {
+function passesUnmutated(seed: SeedContext, protocol: Lead["protocol"], { walked }: Failure): boolean {
   const data = readData(walked!) as SwarmData;
   const text = JSON.stringify({ ...data, options: omit(data.options ?? {}, ["mutant"]) });
   const control = loadFor(unmutated(protocol) ?? protocol, text);
-  const outcome = attempt(runs, (isQuick) => (isQuick ? undefined : control), { mostEvents: MAX_OVERRUN * BUDGET });
+  const outcome = runProposal(seed, { scenario: () => control, mostEvents: MAX_OVERRUN * BUDGET });
   return outcome?.kind === "pass";
 }
 
-/** `forms` generates the scenario with short or full deadlines, and `quick` is the one with short deadlines. */
-interface SlowerWorld {
-  readonly forms: Forms;
+interface SlowerWorld extends Proposal {
   readonly quick: PlannedScenario;
 }
 
@@ -182,7 +167,7 @@ interface SlowerWorld {
  * long.
  */
 function slowerWorlds(
-  runs: SeedRuns,
+  { plan, job, protocols }: SeedContext,
   { protocol, stated, data }: Lead,
   options: Fields,
   timescaleMs: number,
@@ -192,8 +177,9 @@ function slowerWorlds(
   const limitMs = assumedLimitNs(protocol, readOptions(protocol, options), timescaleMs) / NS_PER_MS;
   return changes.flatMap((change) => {
     const generation = { ...change, stated: setup, defaultOptions: true, hasRealTiming: true };
-    const forms = (isQuick: boolean) => ifAllowed(ifValid(() => runs.generate({ ...generation, isQuick })));
-    const quick = forms(true);
-    return quick === undefined || quick.generated!.faultsUntilMs >= limitMs ? [] : { forms, quick };
+    const { quick, scenario } = inBothForms((isQuick) =>
+      ifAllowed(ifValid(() => swarmScenario(plan, job, protocols, { ...generation, isQuick }))),
+    );
+    return quick === undefined || quick.generated!.faultsUntilMs >= limitMs ? [] : { quick, scenario };
   });
 }

@@ -5,38 +5,32 @@
  *
  * In a protocol with commands, some of these runs lose what the node sends right after it receives one.
  *
- * Such a load can overload a design that is only slow. So a missed deadline counts only if the same cluster, without
- * faults, keeps up with several times that load.
+ * Such a load can overload a design that is only slow, so a missed deadline needs a control run
+ * (`../confirm/overload.ts`).
  */
-import { Stream } from "../../kernel/stream.ts";
-import { isProgram } from "../../runtime/program.ts";
-import { Dice } from "../../scenario/random/dice.ts";
-import { withGaps } from "../checks/account.ts";
-import { isLiveness } from "../checks/generated.ts";
-import { guaranteesOf } from "../checks/plan.ts";
-import { fixedTiming, ifValid } from "../long-faults/scenarios.ts";
-import { assumedBounds, excludes } from "../../scenario/contract/assumptions.ts";
-import type { RunContext } from "../swarm/context.ts";
-import { time, type Fields, type SwarmData } from "../swarm/data.ts";
-import { freeCommands, sampleCommands } from "../swarm/faults/actions.ts";
-import { isAllowed, stageOf } from "../swarm/faults/stage.ts";
-import { lacksClients } from "../swarm/focused.ts";
-import { generateBase, type Generation } from "../swarm/generate.ts";
-import { generationOf } from "../swarm/plan.ts";
-import { rateOf } from "../swarm/workload/pace.ts";
-import { attempt } from "./attempt.ts";
-import { fold } from "./fold.ts";
-import { every, positionOf } from "./schedule.ts";
-import type { Search, Searched, SeedRuns } from "./search.ts";
+import { Stream } from "../../../kernel/stream.ts";
+import { isProgram } from "../../../runtime/program.ts";
+import { Dice } from "../../../scenario/random/dice.ts";
+import { guaranteesOf } from "../../checks/plan.ts";
+import { fixedTiming, ifValid } from "../../long-faults/scenarios.ts";
+import { assumedBounds, excludes } from "../../../scenario/contract/assumptions.ts";
+import type { RunContext } from "../../swarm/context.ts";
+import { time, type Fields, type SwarmData } from "../../swarm/data.ts";
+import { freeCommands, sampleCommands } from "../../swarm/faults/actions.ts";
+import { isAllowed, stageOf } from "../../swarm/faults/stage.ts";
+import { lacksClients } from "../../swarm/focused.ts";
+import { generateBase, type Generation } from "../../swarm/generate.ts";
+import { generationOf, swarmScenario } from "../../swarm/plan.ts";
+import { rateOf } from "../../swarm/workload/pace.ts";
+import type { Effort } from "../proposer.ts";
+import type { SeedContext } from "../../jobs/outcome.ts";
+import { generatedWith, type Range } from "./range.ts";
 
 const NAME = "steadyLoad";
-const FOLDING = { name: NAME, cause: { isLarge: true } } as const;
 /** Operations of each kind in one timescale. A timescale is the longest timeout, and others may be half of it. */
 const PER_KIND = 8;
 /** Retries multiply the load while a cluster recovers. */
 const HEADROOM = 4;
-/** The share of its operations that a cluster completes if it keeps up. Some are lost before it has a leader. */
-const KEEPS_UP = 0.9;
 
 /** In timescales: when the first command comes, and for how long the node's messages are lost. */
 const COMMAND = { at: 4, lossLength: 0.2 };
@@ -58,11 +52,15 @@ const RUN = {
   },
 } as const;
 
-export const steadyLoadTurn = every(5, 3);
-/** The other turns are for a lost command. */
-const usualFaultsTurn = every(20, 8);
+/** One of so many turns has the usual faults. The others are for a lost command. */
+const USUAL_FAULTS = { every: 4, first: 2 };
 
-export const steadyLoad: Search = {
+const INVALID: Effort = { checkGaps: [{ name: NAME, reason: "discarded", detail: "invalid" }] };
+
+export const steadyLoad: Range = {
+  name: NAME,
+  steps: 5_000,
+
   applies({ plan, protocols }) {
     if (plan.swarm === undefined || fixedTiming(plan) !== undefined) return false;
     const { protocol, stated } = generationOf(plan, protocols);
@@ -70,46 +68,35 @@ export const steadyLoad: Search = {
     return hasRequests && !setsPace(stated.workload) && !excludes(protocol, NAME);
   },
 
-  run(runs, seedSoFar) {
-    const steady = seedSoFar.slowStart ? undefined : ifValid(() => steadyRun(runs));
-    if (steady === undefined) return seedSoFar;
+  *propose({ seed, ownRun, number }) {
+    const hasUsualFaults = number % USUAL_FAULTS.every === USUAL_FAULTS.first;
+    const steady = ownRun.slowStart ? undefined : ifValid(() => steadyRun(seed, hasUsualFaults));
+    if (steady === undefined) return [];
 
-    const run = attempt(runs, (isQuick) => ifValid(() => runs.generate({ ...steady(1), isQuick })));
-    if (run === undefined) return discarded(seedSoFar, "invalid");
-    if (run.kind !== "fail" || !isOnlyLate(runs, run)) return fold(seedSoFar, run, FOLDING);
-
-    const control = attempt(runs, () => ifValid(() => runs.generate({ ...steady(HEADROOM), faults: [] })));
-    const { invoked = 0, answered = 0 } = control?.operations ?? {};
-    const keepsUp = control?.kind === "pass" && answered >= KEEPS_UP * invoked;
-    return keepsUp ? fold(seedSoFar, run, FOLDING) : discarded(seedSoFar, "overload");
+    const { plan, job, protocols } = seed;
+    const withoutFaults = () => swarmScenario(plan, job, protocols, { ...steady(HEADROOM), faults: [] });
+    const load = { kind: "steady", control: { scenario: () => ifValid(withoutFaults) } } as const;
+    const run = yield { ...generatedWith(seed, steady(1)), countsAs: { name: NAME, cause: { isLarge: true }, load } };
+    return run === undefined ? [INVALID] : [];
   },
 };
-
-const discarded = (seedSoFar: Searched, detail: string): Searched =>
-  withGaps(seedSoFar, [{ name: NAME, reason: "discarded", detail }]);
 
 const setsPace = (workload: Fields = {}): boolean =>
   ["rate", "think", "bursts", "script", "arrivals"].some((key) => key in workload);
 
-/** Whether a backlog could explain all of the run's failures. */
-function isOnlyLate({ plan, protocols }: SeedRuns, { failures }: Searched): boolean {
-  const { invariants = [] } = generationOf(plan, protocols).protocol;
-  const looksAtEnd = (name: string): boolean =>
-    invariants.some((invariant) => invariant.name === name && invariant.onEnd !== undefined);
-  return failures.every(({ name }) => isLiveness(name) || looksAtEnd(name));
-}
-
 /** Gives the run's settings for a multiple of the steady load. Undefined if this seed has no such run. */
-function steadyRun(runs: SeedRuns): ((multiple: number) => Partial<Generation>) | undefined {
-  const generation = { ...generationOf(runs.plan, runs.protocols), ...RUN };
-  const { context, base } = generateBase(generation, runs.job.seed, 0);
+function steadyRun(
+  { plan, job, protocols }: SeedContext,
+  hasUsualFaults: boolean,
+): ((multiple: number) => Partial<Generation>) | undefined {
+  const generation = { ...generationOf(plan, protocols), ...RUN };
+  const { context, base } = generateBase(generation, job.seed, 0);
   const { workload } = base;
   const canProgress = workload !== undefined && workload["clients"] !== 0 && workload["retry"] !== false;
   if (!canProgress || setsPace(workload) || !context.allows(NAME)) return undefined;
   if (!("progress" in guaranteesOf(generation.protocol, base))) return undefined;
 
-  const hasUsualFaults = usualFaultsTurn(positionOf(runs.job));
-  const faults = hasUsualFaults ? undefined : lostCommand(context, base, runs.job.seed);
+  const faults = hasUsualFaults ? undefined : lostCommand(context, base, job.seed);
   if (faults?.length === 0) return undefined;
 
   const kinds = Object.keys(workload["operations"] ?? {});

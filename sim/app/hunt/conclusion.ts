@@ -1,12 +1,11 @@
 /**
- * The job `hunt`: search, save what was found, probe the user's invariants, and conclude. It uses none of Node's
- * modules. The command line's host (`hunt.ts`) has a journal and worker processes, and that of `assertProperty`
- * (`app/property/search.ts`) runs each seed in the test's thread. No host decides a verdict.
+ * Concludes a hunt from the tally of its runs: its ledger, its verdict and its remarks. The command line and
+ * `assertProperty` both end here, so neither decides a verdict. It uses none of Node's modules.
  */
 import { expectationName } from "../../campaign/audit/audit.ts";
 import { sizeRemarks } from "../../campaign/checks/report.ts";
 import type { HuntReport } from "../../campaign/hunt/tally.ts";
-import { skippedSearches, untriedSearches } from "../../campaign/search/table.ts";
+import { omissionsOf } from "../../campaign/search/scheduler.ts";
 import { untestedBy, type Untested } from "../../campaign/swarm/untested.ts";
 import { verdictOfLedger } from "../../campaign/tally/ledger.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
@@ -15,42 +14,36 @@ import { settingsRemarks } from "../../observe/setup/settings.ts";
 import { ignoredActions } from "../../services/hunt/actions.ts";
 import { unreachedTimers, untriedFaults } from "../../services/hunt/untried.ts";
 import type { HuntCampaign } from "./campaign.node.ts";
-import { choosesChecks, entriesOfRuns, ledgerFields, type Entry, type RecordedHunt, nothingToCheck } from "./ledger.ts";
+import {
+  choosesChecks,
+  entriesOfRuns,
+  ledgerFields,
+  type Entry,
+  type RecordedHunt,
+  nothingToCheck,
+} from "../../campaign/tally/entries.ts";
 import { huntRemarkFields } from "./remarks.ts";
 import type { PlannedHunt } from "./scenario-plan.ts";
 
 export interface HuntInput extends Pick<PlannedHunt, "plan" | "scenario" | "registry" | "leftOut" | "notAsked"> {
   /** Absent if the hunt has no scenario file or module. */
   readonly loaded?: PlannedHunt["loaded"];
-  /** It makes no additional runs. */
-  readonly isBasic?: boolean;
   readonly isFaultFree?: boolean;
   /** The searches that the caller's options rule out, with the reason. */
   readonly omission?: string | undefined;
 }
 
 export interface FinishedSearch extends Pick<HuntCampaign, "report" | "ended"> {
-  /** What the host noticed besides the runs' outcomes. */
+  /** What the caller noticed besides the runs' outcomes. */
   readonly remarks?: readonly Remark[];
-}
-
-export interface HuntHost<Searched extends FinishedSearch> {
-  /** Runs `hunt` (`campaign/hunt/hunt.ts`) on the host's workers, and writes its files. */
-  search(): Promise<Searched>;
-  /** Tries the user's invariants on damaged states from the first `runs` runs. */
-  probe(runs: number): Promise<Remark[]> | Remark[];
 }
 
 export type Conclusion = ReturnType<typeof concludeRecorded>;
 
-export async function huntJob<Searched extends FinishedSearch>(input: HuntInput, host: HuntHost<Searched>) {
-  const searched = await host.search();
-  const { report, ended, remarks = [] } = searched;
-
+/** Whether the user's invariants are worth trying on damaged states. The caller adds that probe's remarks. */
+export function needsProbe({ report, ended }: FinishedSearch): boolean {
   const hasPassedRuns = report.failures.length === 0 && report.outcomes.pass > 0;
-  const needsProbe = hasPassedRuns && report.invariantGaps === undefined && ended !== "interrupted";
-  const probed = needsProbe ? await host.probe(report.runs) : [];
-  return { searched, conclusion: conclude(input, { report, ended, remarks: [...remarks, ...probed] }) };
+  return hasPassedRuns && report.invariantGaps === undefined && ended !== "interrupted";
 }
 
 /** The verdict, the ledger and the remarks. `more` has the entries that the outcomes alone do not give. */
@@ -89,14 +82,15 @@ export function conclude(input: HuntInput, searched: FinishedSearch): Conclusion
 
 /** The checks and searches that the plan leaves out, and the dimensions that no run varied. */
 function entriesOfPlan(input: HuntInput, report: HuntReport, probed: readonly Remark[]): Entry[] {
-  const { plan, scenario, registry, leftOut, notAsked, isBasic, omission } = input;
+  const { plan, scenario, registry, leftOut, notAsked, omission } = input;
   const { protocol, deployment } = scenario;
-  const setup = { plan, protocols: registry };
   const skipped = (dimension: Entry["dimension"], name: string, reason: string, row?: Untested): Entry => {
     return { dimension, name, status: "skipped", reason, runs: report.runs, row };
   };
 
-  const untried = [...(isBasic ? [] : untriedSearches(setup, protocol, report)), ...(omission ? [omission] : [])];
+  const omissions = omissionsOf({ plan, protocols: registry }, report);
+  const withoutTurn = omissions.flatMap(({ title, reason }) => (reason === undefined ? title : []));
+  const untried = omission === undefined ? withoutTurn : [...withoutTurn, omission];
   const rows = deployment
     ? [...untriedFaults(deployment, report, plan.search), ...unreachedTimers(plan, report)]
     : untestedBy(plan, protocol, report, probed, untried);
@@ -105,9 +99,11 @@ function entriesOfPlan(input: HuntInput, report: HuntReport, probed: readonly Re
     ...leftOut.map((name) => skipped("limits", name, "limits on metrics apply only to the scenario's own faults")),
     ...notAsked.map(({ name, reason }) => skipped("promises", name, reason)),
     ...rows.map((row) => skipped(row.dimension, "", row.detail, row)),
-    ...(isBasic ? [] : skippedSearches(setup, protocol)).map(({ name, reason }) => {
-      const detail = `${name}, because ${reason}`;
-      return skipped("searches", name, reason, { dimension: "searches", detail, items: [detail] });
+    ...omissions.flatMap(({ title, reason }) => {
+      if (reason === undefined) return [];
+
+      const detail = `${title}, because ${reason}`;
+      return skipped("searches", title, reason, { dimension: "searches", detail, items: [detail] });
     }),
   ];
 }

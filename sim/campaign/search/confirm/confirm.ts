@@ -1,0 +1,33 @@
+/**
+ * Decides whether a violation counts. To reach bugs cheaply, a hunt shortens long durations and raises the load. A
+ * correct protocol may fail under either, so the violation must survive two tests: `overload.ts` and `real-timing.ts`.
+ */
+import { withChecksOf } from "../../checks/account.ts";
+import { swarmScenario } from "../../swarm/plan.ts";
+import type { SeedOutcome } from "../fold.ts";
+import type { SeedContext } from "../../jobs/outcome.ts";
+import { withText } from "../run-proposal.ts";
+import { searchSeed } from "../scheduler.ts";
+import { confirmUnderLoad } from "./overload.ts";
+import { followLead, leadIn, REAL_TIMING } from "./real-timing.ts";
+
+/** The seed's final outcome. It has a failure only if that was confirmed. */
+export function confirm(seed: SeedContext, searched: SeedOutcome): SeedOutcome {
+  const outcome = confirmUnderLoad(seed, searched);
+  const lead = leadIn(seed, outcome);
+  if (lead === undefined) return outcome;
+
+  // The whole job is repeated, because its faults and checks depend on the options.
+  const { plan, job, protocols } = seed;
+  const realSeed = { ...seed, plan: { ...plan, swarm: { ...plan.swarm!, hasRealTiming: true } } };
+  const repeated = confirmUnderLoad(realSeed, searchSeed(realSeed));
+  const real = withChecksOf(repeated, REAL_TIMING, repeated);
+
+  if (real.kind === "fail") {
+    return real.failures[0]?.minimal ? real : withText(real, swarmScenario(realSeed.plan, job, protocols));
+  }
+
+  // The check of a journal repeats the seed's original run. So that run keeps its digest, unless it is what failed.
+  const { kind, digest, message } = outcome.violation?.before ?? real;
+  return followLead(seed, lead, { ...real, kind, digest, message });
+}
