@@ -42,6 +42,17 @@ test("every caller reports a fix that fails", async () => {
   expect((await splitbrain(["run", hunt.failures[0]!.scenario], { cwd })).code).toBe(1);
 });
 
+test("the browser and the command line both say that a hunt without any response shows nothing", async () => {
+  const faults = [{ at: "0s", isolate: "all" }, { random: {} }];
+  const source = JSON.stringify({ protocol: "raft", duration: "2s", workload: { rate: "5/s" }, faults });
+  const task = { scenario: { name: "s", source }, isStorm: true };
+  const outcomes = [0, 1].map((index) => ask({ ...task, type: "seed", index, seed: index + 1 }));
+  expect(ask({ ...task, type: "ledger", outcomes }).join()).toContain("No operation got a response");
+
+  const { result } = await huntJson(["s.yaml", "--runs", "2"], folderWith({ "s.yaml": source }));
+  expect(result.ledger).toContainEqual(expect.objectContaining({ dimension: "responses", status: "unknown" }));
+});
+
 test("the editor refuses what a run refuses", () => {
   const source = "{ version: 1, protocol: kafka, options: { linger: 5ns } }";
   expect(() => run(source)).toThrow(InputError);

@@ -1,7 +1,7 @@
 /**
  * Runs one scenario with many seeds, in dedicated workers.
  *
- * Unlike the command, it has no verdict, and only lists the seeds of each group of outcomes.
+ * It lists the seeds of each group of outcomes. At its end, the command's ledger says whether the passes show anything.
  */
 import type { Job, Outcome } from "../../sim/campaign/jobs/job.ts";
 import { runJobs } from "../../sim/campaign/jobs/loop.ts";
@@ -38,6 +38,8 @@ export class Hunt {
   isOver = false;
   /** Whether a seed passes only if a violation or a loss occurs. */
   expectsHarm = false;
+  /** Why the absence of failures means nothing, if it does. */
+  missingEvidence: readonly string[] = [];
   /** The error that stopped the hunt, if any. */
   problem: string | undefined;
 
@@ -62,6 +64,9 @@ export class Hunt {
       this.scenario = stormy ?? this.scenario;
       this.expectsHarm = (await this.#pool.do({ type: "read", scenario: this.scenario }))?.expectsHarm === true;
       await this.#runSeeds(isStorm);
+
+      const task = { type: "ledger", scenario: this.scenario, outcomes: this.done, isStorm } as const;
+      this.missingEvidence = (await this.#pool.do(task)) ?? [];
     } catch (error) {
       this.problem = error instanceof Error ? error.message : String(error);
     }

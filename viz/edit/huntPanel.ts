@@ -169,7 +169,8 @@ export class HuntPanel {
     this.#statusLine.setAttribute("aria-busy", String(!hunt.isOver));
     setText(this.#statusLine, hunt.problem ?? statusTextOf(hunt));
     this.#found.show(hunt.kinds);
-    this.#remarks.replaceChildren(...remarkElements(remarkLines(hunt.tally.remarks)));
+    const missing = hunt.missingEvidence.map((text) => ({ label: "warning", text }) as const);
+    this.#remarks.replaceChildren(...remarkElements([...missing, ...remarkLines(hunt.tally.remarks)]));
   }
 }
 

@@ -30,6 +30,13 @@ export type ScenarioTask =
       readonly isStorm?: boolean;
       readonly index?: number;
     }
+  /** Makes the ledger of a finished hunt, as `splitbrain hunt` does. */
+  | {
+      readonly type: "ledger";
+      readonly scenario: ScenarioText;
+      readonly outcomes: readonly Outcome[];
+      readonly isStorm: boolean;
+    }
   /** Runs the scenario, and finds the problem to explain. */
   | { readonly type: "trouble"; readonly scenario: ScenarioText }
   /** Runs the scenario with another seed from `fromNs` on, to see whether the problem recurs. */
@@ -82,6 +89,8 @@ export interface Done extends ExperimentDone {
   /** By protocol: its summary, and the systems and settings that it resembles. */
   readonly protocols: { readonly [protocol: string]: string };
   readonly seed: Outcome;
+  /** Why the absence of failures means nothing, in sentences. */
+  readonly ledger: readonly string[];
   /** A string explains why there is no problem to explain. */
   readonly trouble: Failed | string;
   /** Whether the problem recurred, or undefined if that is unknown. */

@@ -1,7 +1,8 @@
 /** Plans, runs and summarizes an experiment with the code of `splitbrain sweep`. Only the worker imports this. */
 /// <reference types="vite/client" />
 import { serialExecutor } from "../../sim/campaign/jobs/executor.ts";
-import { runJob, type Registry } from "../../sim/campaign/jobs/run-job.ts";
+import { runJob } from "../../sim/campaign/jobs/run-job.ts";
+import type { Registry } from "../../sim/scenario/load.ts";
 import { pageData, replayData } from "../../sim/campaign/sweep/page.ts";
 import { planOf, type PlannedSweep, type SweepSettings } from "../../sim/campaign/sweep/plan.ts";
 import { isPublishedTable, readPublished } from "../../sim/campaign/sweep/published.ts";

@@ -6,6 +6,10 @@
 import { protocols } from "../../protocols/index.ts";
 import type { CampaignPlan, Outcome } from "../../sim/campaign/jobs/job.ts";
 import { runJob } from "../../sim/campaign/jobs/run-job.ts";
+import { Tally } from "../../sim/campaign/hunt/tally.ts";
+import { entriesOfRuns } from "../../sim/campaign/tally/entries.ts";
+import { verdictOfLedger } from "../../sim/campaign/tally/ledger.ts";
+import { whyUntested } from "../../sim/app/hunt/diagnostics.ts";
 import { askingFor, cameAgain, remainsIn, troubleOf } from "../../sim/campaign/hunt/trouble.ts";
 import { readThrough, turnsBefore } from "../../sim/explain/reading.ts";
 import { InputError } from "../../sim/scenario/reading/diagnostics.ts";
@@ -70,6 +74,8 @@ function runTask(task: ScenarioTask, registry: typeof protocols): Done[Task["typ
       return searchTexts(registry);
     case "seed":
       return outcomeOf(task, registry);
+    case "ledger":
+      return missingEvidenceOf(task, registry);
     case "trouble":
       return failedRun(scenarioOf(task.scenario, registry));
     case "again":
@@ -119,6 +125,18 @@ function outcomeOf(
 ): Outcome {
   const plan: CampaignPlan = { ...planOf(scenario), basicFaults: true };
   return runJob(plan, { index, seed, lean: isStorm, isAsWritten: !isStorm }, { protocols: registry });
+}
+
+function missingEvidenceOf(
+  { scenario, outcomes, isStorm }: Extract<Task, { type: "ledger" }>,
+  registry: typeof protocols,
+): string[] {
+  const tally = new Tally();
+  for (const outcome of outcomes) tally.add(outcome, outcome);
+
+  const hunt = { protocol: scenarioOf(scenario, registry).protocolName, plan: {}, isFaultFree: !isStorm };
+  const ledger = entriesOfRuns(hunt, tally.report(), false);
+  return verdictOfLedger(ledger) === "unknown" ? whyUntested({ ledger }) : [];
 }
 
 /**

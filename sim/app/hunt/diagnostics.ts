@@ -6,10 +6,11 @@ import type { HuntResult } from "./result.ts";
 
 export type Concluded = Pick<HuntResult, "runs" | "ledger" | "checkGaps" | "untested" | "withoutVerdict" | "remarks">;
 
-const unknownIn = ({ ledger }: Concluded): LedgerEntry[] => ledger.filter(({ status }) => status === "unknown");
+const unknownIn = ({ ledger }: Pick<Concluded, "ledger">): LedgerEntry[] =>
+  ledger.filter(({ status }) => status === "unknown");
 
 /** Why the absence of failures means nothing, in sentences. Runs without a verdict have their own section. */
-export function whyUntested(result: Concluded): string[] {
+export function whyUntested(result: Pick<Concluded, "ledger">): string[] {
   return unknownIn(result)
     .filter(({ dimension }) => dimension !== "runs" && dimension !== "shards")
     .map(({ dimension, reason, remedy = "" }) => {

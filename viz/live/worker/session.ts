@@ -6,7 +6,7 @@
  * A side may continue a scenario, which plays until the "takeover": a set time, or the user's first action. A slot is a
  * node's position in every side, and a twin is a second node with the same identity.
  */
-import type { Registry } from "../../../sim/campaign/jobs/run-job.ts";
+import type { Registry } from "../../../sim/scenario/load.ts";
 import {
   KEYS,
   type Action,
