@@ -1,5 +1,5 @@
 /** Runs each page's commands in order, in an empty folder, and compares the output that the page quotes. */
-import { symlinkSync, writeFileSync } from "node:fs";
+import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { wordsOf as shellWords } from "../../sim/services/compose/values.ts";
@@ -7,6 +7,7 @@ import { isNightly } from "../cases.ts";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";
 import { read, ROOT } from "../house/source.ts";
 import { blocksOf, codeInTablesOf, misquoted, textsOf, userPages } from "./pages.ts";
+import { patched, TUTORIAL } from "./tutorial.ts";
 
 const linesOf = (block: string): string[] => block.split("\n").filter((line) => line.trim() !== "");
 const commandsOf = (page: string): string[] => textsOf(page, "sh").flatMap(linesOf);
@@ -77,11 +78,15 @@ test("every command starts with splitbrain, except the README's npm commands", (
 /** The README and the tutorials. The nightly runs the other pages. */
 const IN_CI = /^(README\.md$|scenarios\/manual\/start\/)/;
 
+/** The tutorial's later pages continue in the folder of its first. */
+const pagesFrom = (page: string): string[] => (page === TUTORIAL[0] ? TUTORIAL : [page]);
+const firstPages = userPages.filter((page) => !TUTORIAL.slice(1).includes(page));
+
 // A `text` block quotes the last `sh` block, unless a block in another language lies between them.
 // An `sh` block with `slow` in a comment runs only in the nightly, except in the README.
 // A `yaml` or `yml` block whose first line is `# NAME.yaml` or `# NAME.yml` is saved under that name for the commands after it.
-// So is a block whose first line is `// NAME.ts`.
-test.each(userPages.filter((page) => (isNightly || IN_CI.test(page)) && commandsOf(page).some(isRunnable)))(
+// So is a block whose first line is `// NAME.ts`. In the tutorial, a `diff` block edits `store.ts`.
+test.each(firstPages.filter((page) => (isNightly || IN_CI.test(page)) && commandsOf(page).some(isRunnable)))(
   "the commands in %s work as described",
   { timeout: 600_000 },
   async (page) => {
@@ -89,13 +94,17 @@ test.each(userPages.filter((page) => (isNightly || IN_CI.test(page)) && commands
     // In place of the README's `npm install`, which is not run.
     if (page === "README.md") symlinkSync(join(ROOT, "node_modules"), join(cwd, "node_modules"));
     let output: string | undefined;
-    const blocks = blocksOf(page);
+    const blocks = pagesFrom(page).flatMap(blocksOf);
     const runsAll = isNightly || page === "README.md";
     const readsOwnFiles = commandsOf(page).some((line) => isRunnable(line) && /\.splitbrain|--resume|merge/.test(line));
     for (const [index, { language, text }] of blocks.entries()) {
       const mayShorten = !runsAll && !readsOwnFiles && blocks[index + 1]?.language !== "text";
       const file = /^ya?ml$/.test(language) ? /^# ([\w-]+\.ya?ml)\n/.exec(text)?.[1] : moduleName(text);
       if (file !== undefined) writeFileSync(join(cwd, file), text);
+      if (language === "diff" && page === TUTORIAL[0]) {
+        const store = join(cwd, "store.ts");
+        writeFileSync(store, patched(readFileSync(store, "utf8"), text));
+      }
       if (language !== "text")
         output =
           language === "sh" && (runsAll || !/#.*\bslow\b/.test(text))

@@ -8,6 +8,7 @@ import { parseScenario } from "../../sim/scenario/parse.ts";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";
 import { read } from "../house/source.ts";
 import { misquoted, pages, textsOf } from "./pages.ts";
+import { STORE } from "./tutorial.ts";
 
 test.each(pages.filter((page) => textsOf(page, "yaml").length > 0))(
   "every YAML example in %s is a valid scenario",
@@ -43,7 +44,7 @@ test("the README's wrong invariant fails with the rows that it quotes", async ()
 
 test("the README's rows with source lines are those of the tutorial's store", async () => {
   const cwd = emptyFolder();
-  writeFileSync(join(cwd, "store.ts"), textsOf("scenarios/manual/start/first-bug.md", "ts")[0]!);
+  writeFileSync(join(cwd, "store.ts"), STORE.withContract);
   const { stdout } = await splitbrain(["hunt", "./store.ts", "--workers", "1"], { cwd });
   expect(misquoted(textsOf("README.md", "text")[2]!, stdout), stdout).toEqual([]);
 });
@@ -53,32 +54,19 @@ test("the README has at most 850 words", () => {
 });
 
 const exampleWith = (text: string): string =>
-  ["first-protocol", "writing", "extras"]
+  ["writing", "extras"]
     .flatMap((page) => textsOf(`scenarios/manual/protocols/${page}.md`, "ts"))
     .find((block) => block.includes(text)) ?? "";
 
-/** Runs the authoring guide's protocol with extra fields in its definition, and returns the JSON result. */
+/** Runs the tutorial's store with extra fields in its definition, and returns the JSON result. */
 async function runExample(fields: string, settings: string): Promise<unknown> {
   const cwd = emptyFolder();
-  const source = exampleWith("export default defineProtocol").replace(
-    'name: "hearsay",',
-    (name) => `${name}\n${fields}`,
-  );
-  writeFileSync(join(cwd, "hearsay.ts"), source);
-  writeFileSync(join(cwd, "example.yaml"), `{ version: 1, protocol: ./hearsay.ts, ${settings} }`);
+  const source = STORE.withoutContract.replace('name: "store",', (name) => `${name}\n${fields}`);
+  writeFileSync(join(cwd, "store.ts"), source);
+  writeFileSync(join(cwd, "example.yaml"), `{ version: 1, protocol: ./store.ts, ${settings} }`);
   const { stdout, stderr } = await splitbrain(["run", "example.yaml", "--json", "--no-trace"], { cwd });
   return stdout === "" ? stderr : JSON.parse(stdout);
 }
-
-test("the authoring guide's protocol runs, and is not linearizable", async () => {
-  const settings =
-    /run\(\{ protocol: hearsay, (.*) \}\)/.exec(exampleWith('import hearsay from "./hearsay"'))?.[1] ?? "";
-  expect(await runExample("", settings)).toMatchObject({
-    verdict: "pass",
-    protocol: "./hearsay.ts",
-    expectations: [{ name: "invariants" }, { name: "linearizable", verdict: "pass" }],
-  });
-});
 
 test("the guide's options are validated", async () => {
   expect(JSON.stringify(await runExample(exampleWith("validate:"), "nodes: 2"))).toContain(

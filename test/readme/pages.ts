@@ -41,6 +41,11 @@ export function textsOf(page: string, language: string): string[] {
   return blocksOf(page).flatMap((block) => (block.language === language ? [block.text] : []));
 }
 
+/** Counts as `wc -w` does, so code and the bars of tables count too. */
+export function wordsOutsideGenerated(page: string): number {
+  return read(page).replace(GENERATED, "").trim().split(/\s+/).length;
+}
+
 /** The code spans in the rows of a page's tables, except generated ones. */
 export function codeInTablesOf(page: string): string[] {
   const rows = read(page).replace(GENERATED, "").replace(FENCED, "").match(/^\|.*/gm) ?? [];
