@@ -173,7 +173,7 @@ describe("the package that npm pack makes, installed in an empty folder", () => 
   });
 
   it("type-checks the guide's variant, and rejects a misspelt rule", () => {
-    const [variant = ""] = textsOf("scenarios/manual/protocols/variants.md", "ts");
+    const variant = readFileSync(new URL("../../scenarios/extensions/commit-gossip.ts", import.meta.url), "utf8");
     writeFileSync(join(home, "variant.mts"), variant);
     writeFileSync(join(home, "misspelt.mts"), variant.replace("    onTimer: {", "    rules: { isUptoDate: () => true },\n    onTimer: {"));
     const flags = ["--ignoreConfig", "--strict", "--noEmit", "--module", "nodenext", "variant.mts", "misspelt.mts"];

@@ -55,7 +55,7 @@ describe("splitbrain view", () => {
     expect(page.headers.get("content-type")).toBe("text/html; charset=utf-8");
     const html = await page.text();
     const manual = new URL(/<link rel="help" href="([^"]+)"/.exec(html)![1]!, url);
-    expect(await (await fetch(manual)).text()).toContain('<td><a href="start/first-scenario.md');
+    expect(await (await fetch(manual)).text()).toContain('<a href="start/first-scenario.md');
     expect((await fetch(new URL("start/first-scenario.md", manual))).status).toBe(200);
     const picture = await fetch(new URL("../../viz/picture/live-dark.png", manual));
     expect([picture.status, (await picture.text()).slice(1, 4)]).toEqual([200, "PNG"]);

@@ -78,6 +78,14 @@ test("every command starts with splitbrain, except the README's npm commands", (
 /** The README and the tutorials. The nightly runs the other pages. */
 const IN_CI = /^(README\.md$|scenarios\/manual\/start\/)/;
 
+/** The README's figure must have the labels of the one that its sweep wrote. To update it, copy that file. */
+function expectOwnFigure(cwd: string): void {
+  const labelsOf = (svg: string) => svg.match(/(?<=>)[^<>]+(?=<\/text>)/g);
+  const written = readFileSync(join(cwd, ".splitbrain/compare-seed1.sweep.svg"), "utf8");
+  expect(written).toContain("Flexible");
+  expect(labelsOf(read("viz/picture/compare.svg"))).toEqual(labelsOf(written));
+}
+
 /** The tutorial's later pages continue in the folder of its first. */
 const pagesFrom = (page: string): string[] => (page === TUTORIAL[0] ? TUTORIAL : [page]);
 const firstPages = userPages.filter((page) => !TUTORIAL.slice(1).includes(page));
@@ -112,6 +120,7 @@ test.each(firstPages.filter((page) => (isNightly || IN_CI.test(page)) && command
             : undefined;
       else if (output !== undefined) expect.soft(misquoted(text, output), output).toEqual([]);
     }
+    if (page === "README.md") expectOwnFigure(cwd);
   },
 );
 

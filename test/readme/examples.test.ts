@@ -7,7 +7,7 @@ import { membersOf } from "../../sim/reference/interface-blocks.node.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";
 import { read } from "../house/source.ts";
-import { misquoted, pages, textsOf } from "./pages.ts";
+import { misquoted, pages, textsOf, wordsOutsideGenerated } from "./pages.ts";
 import { STORE } from "./tutorial.ts";
 
 test.each(pages.filter((page) => textsOf(page, "yaml").length > 0))(
@@ -32,7 +32,7 @@ test("the example history gets the verdict that its page shows", async () => {
 });
 
 test("the README's property test is the one in the guide to invariants", () => {
-  expect(textsOf("README.md", "ts")[0]).toBe(textsOf("scenarios/manual/protocols/invariants.md", "ts")[1]);
+  expect(textsOf("README.md", "ts")[0]).toBe(textsOf("scenarios/manual/protocols/invariants.md", "ts")[0]);
 });
 
 test("the README's wrong invariant fails with the rows that it quotes", async () => {
@@ -51,6 +51,11 @@ test("the README's rows with source lines are those of the tutorial's store", as
 
 test("the README has at most 850 words", () => {
   expect(read("README.md").trim().split(/\s+/).length).toBeLessThanOrEqual(850);
+});
+
+test("the manual has at most 58,000 words outside its generated blocks", () => {
+  const counts = pages.filter((page) => page.startsWith("scenarios/manual/")).map(wordsOutsideGenerated);
+  expect(counts.reduce((sum, count) => sum + count)).toBeLessThanOrEqual(58_000);
 });
 
 const exampleWith = (text: string): string =>

@@ -140,7 +140,7 @@ async function followPage(page: string, { cwd, command, vitest }: Project, previ
   for (const [at, [, language, text = ""]] of [...page.matchAll(/^```(\w*)\n([^]*?)^```$/gm)].entries()) {
     const named = /^(?:#|\/\/) ([\w.-]+\.(?:ya?ml|ts))\n/.exec(text)?.[1];
     const isTest = language === "ts" && text.includes('from "vitest"') && text.includes('from "splitbrain"');
-    const isScenario = language === "yaml" && /^version:/m.test(text) && /^protocol:/m.test(text);
+    const isScenario = language === "yaml" && /^protocol:/m.test(text);
     const file = isTest ? `block-${at}.test.ts` : (named ?? (isScenario ? `block-${at}.yaml` : undefined));
     if (file !== undefined) writeFileSync(join(cwd, file), text);
     if (isTest) steps[file!] = vitest(file!);

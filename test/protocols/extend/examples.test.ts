@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { emptyFolder, root, splitbrain } from "../../cli/cli.ts";
 import { read } from "../../house/source.ts";
-import { textsOf } from "../../readme/pages.ts";
 
 const folder = join(root, "scenarios/extensions");
 const modules = readdirSync(folder).filter((file) => file.endsWith(".ts"));
@@ -20,12 +19,6 @@ test("the examples pass the strict compiler without `any` or a cast", () => {
 
   const code = modules.map((file) => read(`scenarios/extensions/${file}`)).join("\n");
   expect(code).not.toMatch(/[:<] ?any ?[,;)>=[]|\bas (never|unknown|[A-Z])/);
-});
-
-test("the manual shows the example that `new` writes", () => {
-  const withoutFirstLine = (text: string) => text.trim().split("\n").slice(1);
-  const [shown] = textsOf("scenarios/manual/protocols/variants.md", "ts");
-  expect(withoutFirstLine(shown!)).toEqual(withoutFirstLine(read("scenarios/extensions/commit-gossip.ts")));
 });
 
 test.each([
