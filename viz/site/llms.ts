@@ -3,11 +3,12 @@ import { INDEX, linkedPaths, partsOf, titleOf, type Pages } from "./sidebar.ts";
 
 export function llmsText(pages: Pages): string {
   const summary = /^# .*\n\n((?:.+\n)+)/.exec(pages.get("README.md") ?? "")?.[1] ?? "";
-  const rows = (pages.get(INDEX) ?? "").split("\n").filter((line) => line.startsWith("| "));
+  const entries = (pages.get(INDEX) ?? "").split(/\n(?:- |\d\. |\n)/);
   const itemOf = (path: string): string => {
-    // The first cell of a row of the contents says what its pages are for.
-    const purpose = rows.find((row) => linkedPaths(INDEX, row).includes(path))?.split(" | ")[0];
-    const note = purpose === undefined ? "" : `: ${purpose.slice(2).replace(/\[(.*?)\]\(.*?\)/g, "$1")}`;
+    // A list item or a paragraph of the contents says what its pages are for.
+    const entry = entries.find((text) => linkedPaths(INDEX, text).includes(path));
+    const purpose = entry?.replace(/^(- |\d\. )/, "").replace(/\s+/g, " ");
+    const note = purpose === undefined ? "" : `: ${purpose.replace(/\[(.*?)\]\(.*?\)/g, "$1")}`;
     return `- [${titleOf(pages, path)}](${path})${note}\n`;
   };
   const parts = partsOf(pages).map(({ text, paths }) => `## ${text}\n\n${paths.map(itemOf).join("")}`);
