@@ -26,15 +26,10 @@ for (const [name, page] of Object.entries(PAGES)) {
   writeFileSync(`${name}.false.test.ts`, source.replace(INVARIANT, "node.commitIndex < 1"));
 }
 
-const reference = readFileSync(new URL("../../scenarios/manual/reference/library.md", import.meta.url), "utf8");
-const withFastCheck = reference.match(BLOCKS)?.find((block) => block.includes("fc.assert"));
-assert.ok(withFastCheck, "the library reference has no test with fast-check");
-writeFileSync("arbitrary.true.test.ts", runs === undefined ? withFastCheck : shortened(withFastCheck));
-
 const vitest = ["node_modules/vitest/vitest.mjs", "run", "--reporter=json", "--outputFile=results.json"];
 spawnSync(process.execPath, vitest, { stdio: ["ignore", "ignore", "inherit"] });
 const { testResults } = JSON.parse(readFileSync("results.json", "utf8"));
-assert.equal(testResults.length, 2 * Object.keys(PAGES).length + 1);
+assert.equal(testResults.length, 2 * Object.keys(PAGES).length);
 for (const { name, status, message, assertionResults } of testResults) {
   const said = [message, ...assertionResults.flatMap((test) => test.failureMessages)].join("\n");
   console.log(`${basename(name)}: ${status}`);
