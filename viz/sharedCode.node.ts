@@ -6,9 +6,10 @@
  * `const sb_shared = …`, puts that in front of the other two, and replaces their `import` with a destructuring of it.
  */
 import { join } from "node:path";
+import { deflateSync } from "node:zlib";
 import type { Plugin, Rolldown } from "vite";
 import { sourceIndexOf } from "./step/sourceIndex.ts";
-import { BUNDLED_SOURCES } from "./step/wire.ts";
+import { BUNDLED_SOURCES, encodeIndex } from "./step/wire.ts";
 
 const WORKER_URL = 'new URL("./worker.ts", import.meta.url)';
 /** A minified chunk's first and last statements: `import{a as b}from"./shared.js";` and `export{c as a};`. */
@@ -63,7 +64,7 @@ export const sharedCode: Plugin = {
         .split("\n")
         .slice(1)
         .map(() => []);
-      const source = JSON.stringify({ files, lines: [...prefixLines, ...lines] });
+      const source = deflateSync(encodeIndex({ files, lines: [...prefixLines, ...lines] }), { level: 9 });
       this.emitFile({ type: "asset", fileName: worker.fileName.replace(/\.js$/, BUNDLED_SOURCES), source });
       for (const name of Object.keys(bundle)) {
         if (name.endsWith(".map") || name === shared.fileName) delete bundle[name];

@@ -43,8 +43,20 @@ export interface SourceIndex {
   readonly lines: readonly (readonly number[])[];
 }
 
-/** The index of the bundled protocols has the name of the worker's file, with this in place of `.js`. */
-export const BUNDLED_SOURCES = ".sources.json";
+/** As JSON in which each triple is its difference from the one before. Those compress to a quarter. */
+export function encodeIndex({ files, lines }: SourceIndex): string {
+  const differences = lines.map((triples) => triples.map((value, at) => value - (triples[at - 3] ?? 0)));
+  return JSON.stringify({ files, lines: differences });
+}
+
+export function decodeIndex(json: string): SourceIndex {
+  const index: Pick<SourceIndex, "files"> & { lines: number[][] } = JSON.parse(json);
+  for (const triples of index.lines) for (let at = 3; at < triples.length; at += 1) triples[at]! += triples[at - 3]!;
+  return index;
+}
+
+/** The bundled protocols' index, encoded and deflated, has the worker's name with this in place of `.js`. */
+export const BUNDLED_SOURCES = ".sources.bin";
 
 /** An exported page sets this global of its worker, on the line after the worker's code. */
 export const CARRIED_SOURCES = "carriedSources";
@@ -54,9 +66,6 @@ export interface CarriedSources {
   readonly end: Error;
   /** The number of lines in the worker's code. */
   readonly lines: number;
-  /**
-   * A `SourceIndex` as JSON, which is parsed only if a step is opened. Each triple is its difference from the one
-   * before, which compresses to a third.
-   */
+  /** It is decoded only if a step is opened. */
   readonly index: string;
 }

@@ -1,10 +1,11 @@
 /** Maps the worker's stack frames to the source of bundled protocols and of users' modules. */
+import { unzlibSync } from "fflate";
 import "../../sim/run/places.ts";
 import type { SourceFrame } from "../../sim/explain/steps/index.ts";
 import { tellPlacesBy } from "../../sim/runtime/thrown.ts";
 import type { CarriedModule } from "../model/navigation/carried.ts";
 import { excerptsOf, type SourcePosition } from "../step/excerpts.ts";
-import { BUNDLED_SOURCES, CARRIED_SOURCES, type CarriedSources, type Excerpt, type SourceIndex } from "../step/wire.ts";
+import { BUNDLED_SOURCES, CARRIED_SOURCES, decodeIndex, type CarriedSources, type Excerpt, type SourceIndex } from "../step/wire.ts";
 
 interface StackFrame {
   readonly script: string;
@@ -47,9 +48,7 @@ function loadCarried(): Mapped[] {
   const carried: CarriedSources | undefined = Reflect.get(globalThis, CARRIED_SOURCES);
   const frame = carried && framesOf(carried.end)[0];
   if (carried === undefined || frame === undefined) return [];
-  const index: Pick<SourceIndex, "files"> & { lines: number[][] } = JSON.parse(carried.index);
-  for (const triples of index.lines) for (let at = 3; at < triples.length; at += 1) triples[at]! += triples[at - 3]!;
-  return [{ script: frame.script, start: frame.line - carried.lines, index }];
+  return [{ script: frame.script, start: frame.line - carried.lines, index: decodeIndex(carried.index) }];
 }
 
 /** The live page expects its answers in order, so the request is synchronous. */
@@ -58,8 +57,10 @@ function loadBundled(): Mapped[] {
   try {
     const request = new XMLHttpRequest();
     request.open("GET", location.href.replace(/\.js$/, BUNDLED_SOURCES), false);
+    request.responseType = "arraybuffer";
     request.send();
-    return [{ script: ownScript, start: 1, index: JSON.parse(request.responseText) }];
+    const json = new TextDecoder().decode(unzlibSync(new Uint8Array(request.response)));
+    return [{ script: ownScript, start: 1, index: decodeIndex(json) }];
   } catch {
     return [];
   }

@@ -7,8 +7,9 @@
  */
 import { readFileSync } from "node:fs";
 import { posix } from "node:path";
+import { inflateSync } from "node:zlib";
 import { workerCode } from "../../../viz/packedWorker.node.ts";
-import { BUNDLED_SOURCES, CARRIED_SOURCES, type SourceIndex } from "../../../viz/step/wire.ts";
+import { BUNDLED_SOURCES, CARRIED_SOURCES, decodeIndex, encodeIndex, type SourceIndex } from "../../../viz/step/wire.ts";
 import { PRESET_MODELS } from "../../explain/families.ts";
 import { protocolFolder } from "../../reference/protocol-folder.node.ts";
 
@@ -24,8 +25,9 @@ function folderOf(path: string): string | undefined {
 export function sourcesAfter(workerPath: string, protocol: string): string {
   const folder = PRESET_MODELS.has(protocol) ? protocol : protocolFolder(protocol);
   if (folder === undefined) return "";
-  const bundled: SourceIndex = JSON.parse(readFileSync(workerPath.replace(/\.js$/, BUNDLED_SOURCES), "utf8"));
-  const index = JSON.stringify(restrictedTo(withImports(folder, bundled), bundled));
+  const packed = readFileSync(workerPath.replace(/\.js$/, BUNDLED_SOURCES));
+  const bundled = decodeIndex(inflateSync(packed).toString());
+  const index = encodeIndex(restrictedTo(withImports(folder, bundled), bundled));
   const lines = workerCode(workerPath).toString("latin1").split("\n").length;
   return `\n;self.${CARRIED_SOURCES} = { end: new Error(), lines: ${lines}, index: ${JSON.stringify(index)} };`;
 }
@@ -45,8 +47,7 @@ function withImports(folder: string, { files }: SourceIndex): ReadonlySet<string
 
 /**
  * The index with only these folders' files. Each line of the worker has flat triples, whose middle value is the
- * index of a file, or -1 for none. The result stores each value as its difference from the previous triple's (see
- * `CarriedSources`).
+ * index of a file, or -1 for none.
  */
 function restrictedTo(folders: ReadonlySet<string | undefined>, index: SourceIndex): SourceIndex {
   const files = index.files.filter(({ name }) => folders.has(folderOf(name)));
@@ -58,7 +59,7 @@ function restrictedTo(folders: ReadonlySet<string | undefined>, index: SourceInd
       if (file >= 0) kept.push(triples[at]!, file, triples[at + 2]!);
       else if (kept.at(-2) !== -1) kept.push(triples[at]!, -1, 0);
     }
-    return kept.map((value, at) => value - (kept[at - 3] ?? 0));
+    return kept;
   });
   return { files, lines };
 }
