@@ -13,6 +13,11 @@ export interface Guarantee<Options = any> {
    * delays. A number of nanoseconds is used as it is.
    */
   readonly within?: string | number;
+  /**
+   * For a liveness guarantee: the longest delay of a link, disk or CPU that the protocol's own timeouts allow, in
+   * nanoseconds. It can only lower the general limit, which follows from the deadline.
+   */
+  readonly maxDelay?: number;
   /** For a metric: a comparison such as `"== 0"`. */
   readonly limit?: string;
   /** Called only after a violation. If it returns a reason, which completes "because …", the check is skipped. */

@@ -1,7 +1,7 @@
-/** The members that Patroni needs to serve clients. */
-import { withMajority, type LiveMembers } from "../../../sim/protocol.ts";
+/** The members and the links that Patroni needs to serve clients. */
+import { seconds, withMajority, type LiveMembers } from "../../../sim/protocol.ts";
 import { acknowledgementsOf } from "./postgres.ts";
-import type { Settings } from "./settings.ts";
+import { timeoutsOf, type Settings } from "./settings.ts";
 import type { State } from "./state.ts";
 
 type Cluster = LiveMembers<State, Settings>;
@@ -26,3 +26,12 @@ export function staysLive(cluster: Cluster): boolean {
   const available = databases.filter((node) => cluster.available.includes(node));
   return available.length === databases.length || available.some((node) => mayTakeLock(node, cluster));
 }
+
+/** `retry_timeout` is divided among the members of etcd, of which there are seldom more than five. */
+const ATTEMPTS = 5;
+/** A request goes through a member to etcd's leader and back, and there it may wait for two rounds of Raft. */
+const DELAYS_PER_ATTEMPT = 8;
+
+/** With a longer delay, every attempt to renew or take the lock may time out, however long the deadline is. */
+export const maxDelay = (given: Settings): number =>
+  seconds(timeoutsOf(given).retry_timeout) / (ATTEMPTS * DELAYS_PER_ATTEMPT);

@@ -153,6 +153,15 @@ export function computedConvergenceNs(protocol: AnyProtocol, options: Options, n
   return typeof within === "number" ? within : undefined;
 }
 
+/** The longest delay with which a liveness guarantee meets its deadline. Infinity unless the protocol declares one. */
+export function maxDelayNs({ protocol, world }: Loaded, name: string): number {
+  const { maxDelay = Infinity } = longFormOf(declaredUnder(protocol, world.options ?? {}, setupOf(world))[name]);
+  if (typeof maxDelay === "number" && maxDelay > 0) return maxDelay;
+
+  const hint = "It must be a positive number of nanoseconds, such as ms(200).";
+  throw inputError(`the protocol ${protocol.name}`, `\`${name}.maxDelay\` is ${JSON.stringify(maxDelay)}`, hint);
+}
+
 /** Reads guarantees like a scenario's `expect`. Errors are collected in the reader. */
 export function readPromises(protocol: AnyProtocol, promises: Checks): { file: ScenarioFile; reader: Reader } {
   const document = new ScenarioDocument(JSON.stringify({ expect: promises }), protocol.name);
@@ -271,7 +280,7 @@ const LONGEST_DEADLINE_MS = Math.floor(Number.MAX_SAFE_INTEGER / NS_PER_MS);
 /** A guarantee as `expect` has it. `factor` multiplies a deadline that was written for the default options. */
 function checkOf(value: unknown, factor: number, name: string): unknown {
   // The reader reports any other field.
-  const { within, limit, unless: _, ...others } = longFormOf(value);
+  const { within, limit, unless: _, maxDelay: _maxDelay, ...others } = longFormOf(value);
   if (limit !== undefined) return limit;
 
   const hasDeadline = name === "converged" || name === "progress";

@@ -7,7 +7,7 @@ import { operationsOf } from "../workload/operations.ts";
 import { FEATURES } from "./features.ts";
 
 const OBSERVED_FEATURES = ["permanentOutage", "brokenLinks", "idleGaps"];
-const LONG_FORM = ["within", "limit", "unless"];
+const LONG_FORM = ["within", "maxDelay", "limit", "unless"];
 
 /** By protocol: the names that have been found correct. A hunt asks about the same few in every run. */
 const accepted = new WeakMap<AnyProtocol, Set<string>>();

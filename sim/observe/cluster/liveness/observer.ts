@@ -14,7 +14,7 @@ import { expectationsOf, guaranteesOf } from "../../../run/lean.ts";
 import type { Observer } from "../../../run/observer.ts";
 import type { Run } from "../../../run/run.ts";
 import type { Applicability } from "../../../scenario/outcome/expectations.ts";
-import { guaranteedChecksIn } from "../../../scenario/contract/guarantees.ts";
+import { guaranteedChecksIn, maxDelayNs } from "../../../scenario/contract/guarantees.ts";
 import type { Expectation } from "../../../scenario/scenario.ts";
 import type { TraceEvent, TraceSink } from "../../../trace/event.ts";
 import { looksAtEnd } from "../../checks/rules/calm.ts";
@@ -176,7 +176,8 @@ class LivenessObserver implements Observer, TraceSink {
   #limitNs(guarantee: Guarantee, deadlineNs?: number): number {
     const { scenario } = this.#run;
     const guaranteedNs = deadlineNs && Math.max(deadlineNs, deadlineIn(guaranteedChecksIn(scenario), guarantee) ?? 0);
-    return delayLimitNs(guarantee, guaranteedNs, scenario.world.workload.timeout);
+    const generalNs = delayLimitNs(guarantee, guaranteedNs, scenario.world.workload.timeout);
+    return Math.min(generalNs, maxDelayNs(scenario, guarantee));
   }
 }
 
