@@ -1,10 +1,11 @@
 /** Picks the waits (progress-waits.ts) that may be stalls, and says what the history alone shows about one. */
-import { groupBy } from "../data/group-by.ts";
-import { WAIT_SUBJECTS, wasTriedThroughout, type Attempt, type Wait } from "./progress-waits.ts";
+import { WAIT_SUBJECTS, type Attempt, type Wait } from "./progress-waits.ts";
 
 /** A time in which the cluster's state was constant. */
 export interface ProgressPeriod {
   readonly sinceNs: number;
+  /** The same in words. */
+  readonly sinceText: string;
   readonly endNs: number;
   /** No deadline starts earlier, because a fault that had ended still delayed the cluster. */
   readonly lingersUntilNs: number;
@@ -15,17 +16,15 @@ export interface ProgressPeriod {
   readonly servesEveryKey: boolean;
 }
 
-/** What the history of a period says about the subject of a wait. */
-export interface WaitContext {
+/** A wait, and what the history of its period says about its subject. */
+interface WaitInPeriod extends Wait {
   /** The wait is a client's, which has had no response in the period. */
   readonly isFirst: boolean;
   /** Its first attempt's kind of operation has completed in the period. */
   readonly hasKindWorked: boolean;
-  /** When the period began, in words. */
-  readonly sinceText: string;
 }
 
-export interface Suspect extends Wait, WaitContext {
+export interface Suspect extends WaitInPeriod {
   readonly period: ProgressPeriod;
   /** When its deadline starts, and when the wait or the period ends. */
   readonly fromNs: number;
@@ -40,28 +39,26 @@ export interface Suspect extends Wait, WaitContext {
 
 /** Each suspect costs a copy of the run, so only so many of each subject are tried: those with the most attempts. */
 const MAX_SUSPECTS = 4;
+/** A client that was idle for a larger share of the deadline did not try throughout. */
+const MAX_IDLE_SHARE = 1 / 3;
 
 /** The widest subjects come first. */
-export function suspectsAmong(
-  waits: readonly Wait[],
-  period: ProgressPeriod,
-  contextOf: (wait: Wait) => WaitContext,
-): Suspect[] {
-  const suspects = waits.map((wait) => describe(wait, period, contextOf(wait))).filter(isSuspect);
-  const bySubject = groupBy(suspects, ({ subject }) => subject);
+export function suspectsAmong(waits: readonly WaitInPeriod[], period: ProgressPeriod): Suspect[] {
+  const suspects = waits.map((wait) => describe(wait, period)).filter(isSuspect);
   // Among equals, a later wait is less likely to be an effect of the last fault.
   const byEvidence = (a: Suspect, b: Suspect): number => b.attempts.length - a.attempts.length || b.fromNs - a.fromNs;
-  return WAIT_SUBJECTS.flatMap((subject) => bySubject.get(subject)?.sort(byEvidence).slice(0, MAX_SUSPECTS) ?? []);
+  suspects.sort(byEvidence);
+  return WAIT_SUBJECTS.flatMap((subject) => suspects.filter((wait) => wait.subject === subject).slice(0, MAX_SUSPECTS));
 }
 
-function describe(wait: Wait, period: ProgressPeriod, context: WaitContext): Suspect {
+function describe(wait: WaitInPeriod, period: ProgressPeriod): Suspect {
   const fromNs = Math.max(wait.attempts[0]!.startNs, period.lingersUntilNs);
   const untilNs = Math.min(wait.untilNs, period.endNs);
   const dueNs = fromNs + period.withinNs;
   const isOverdue = untilNs > dueNs;
   const wasTriedWhenDue = isOverdue && wait.attempts.some(({ endNs }) => endNs > dueNs);
   const isOpen = period.isLast && wait.untilNs === Infinity;
-  return { ...wait, ...context, period, fromNs, untilNs, isOpen, isOverdue, wasTriedWhenDue };
+  return { ...wait, period, fromNs, untilNs, isOpen, isOverdue, wasTriedWhenDue };
 }
 
 export const isOfClients = ({ subject }: Wait): boolean => subject === "client" || subject === "kind";
@@ -91,8 +88,20 @@ export function attemptsToRepeat({ attempts, untilNs, period }: Suspect): Attemp
   return [...new Set([attempts[0]!, early.at(-1) ?? attempts[0]!])];
 }
 
-/** Without a copy, a stall is a client or a kind of operation that was tried throughout a deadline. */
-export function verdictOfHistory(suspect: Suspect): "fail" | "unknown" | "pass" {
-  if (isOfClients(suspect) && wasTriedThroughout(suspect.attempts, suspect, suspect.period.withinNs)) return "fail";
-  return suspect.isOpen && (suspect.isFirst || suspect.wasTriedWhenDue) ? "unknown" : "pass";
+/** Without a copy, a stall is a client or a kind of operation that was tried throughout a deadline, but for short pauses. */
+export function showsStall(suspect: Suspect): boolean {
+  if (!isOfClients(suspect)) return false;
+  const { attempts, fromNs, untilNs, period } = suspect;
+  let tryingFromNs = 0;
+  let tryingUntilNs = -Infinity;
+  for (const { startNs, endNs } of attempts) {
+    if (startNs - tryingUntilNs > MAX_IDLE_SHARE * period.withinNs) tryingFromNs = Math.max(startNs, fromNs);
+    tryingUntilNs = Math.max(tryingUntilNs, Math.min(endNs, untilNs));
+    if (tryingUntilNs - tryingFromNs > period.withinNs) return true;
+  }
+  return false;
 }
+
+/** Without a copy, such a suspect leaves the verdict unknown. */
+export const isUndecided = ({ isOpen, isFirst, wasTriedWhenDue }: Suspect): boolean =>
+  isOpen && (isFirst || wasTriedWhenDue);

@@ -9,19 +9,21 @@ export interface ProgressWording {
 }
 
 export function stallFailure(suspect: Suspect, wording: ProgressWording): Pick<Verdict, "detail" | "failure"> {
-  const { subject, attempts, period, isFirst, sinceText, untilNs } = suspect;
+  const { subject, attempts, period, isFirst, untilNs } = suspect;
   const { f, key, event, startNs } = attempts[0]!;
   const { format } = wording;
 
-  const from = isFirst ? sinceText : format(startNs);
+  const from = isFirst ? period.sinceText : format(startNs);
   const endName = period.isLast ? "the end of the run" : "the next change in the cluster";
   const until = untilNs === period.endNs ? `${endName} (${format(untilNs)})` : format(untilNs);
   const detail = `${claimOf(suspect, wording)} between ${from} and ${until}; the limit is ${format(period.withinNs)}`;
 
   // Shrinking preserves the symptom.
-  const hasKey = subject === "key" || subject === "copy";
   const symptom = { client: "client", kind: f, key: "key", node: "node", copy: "key" }[subject];
-  return { detail, failure: { key: hasKey ? key : "", symptom, operations: [], event, time: startNs } };
+  return {
+    detail,
+    failure: { key: subject === "key" || subject === "copy" ? key : "", symptom, operations: [], event, time: startNs },
+  };
 }
 
 function claimOf({ subject, attempts }: Suspect, { nameOf }: ProgressWording): string {

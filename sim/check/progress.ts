@@ -3,34 +3,12 @@
  * waits (progress-waits.ts) that may be stalls. Needs only the events of faults and operations.
  */
 import type { TraceEvent, TraceSink } from "../trace/event.ts";
-import type { TimeFormat } from "./convergence.ts";
-import { LONG_WAIT_NS, ProgressByKind } from "./progress-by-kind.ts";
+import { attemptsFrom, Completions, hasCompleted, LONG_WAIT_NS, type Attempts } from "./progress-completions.ts";
 import { suspectsAmong, type ProgressPeriod, type Suspect } from "./progress-suspects.ts";
-import { Waits } from "./progress-waits.ts";
+import { Waits, type Attempt } from "./progress-waits.ts";
 import { stallFailure, type ProgressWording } from "./progress-words.ts";
 import type { Verdict } from "./verdict.ts";
 import { count } from "./words.ts";
-
-const NS_PER_MS = 1_000_000;
-const OF_OPERATIONS: ReadonlySet<string> = new Set(["invoke", "ok", "fail", "info"]);
-
-/** One client since the last moment at which a fault began or ended. */
-interface Waiting {
-  /** Of which moment this speaks. */
-  round: number;
-  /** Operations that are pending now, and those among them that had begun before that moment. */
-  open: number;
-  openBefore: number;
-  /** Its first operation after that moment: when it began, and its position; -1 where there is none. */
-  firstNs: number;
-  firstOperation: number;
-  /** That operation has ended without an answer. */
-  gaveUp: boolean;
-  /** When it first had an operation answered that had begun after that moment; -1 where it had none. */
-  answeredNs: number;
-}
-
-const NO_ATTEMPT = { firstNs: -1, firstOperation: -1, gaveUp: false, answeredNs: -1 };
 
 /** A time in which every reply to one kind of update was an error that the protocol does not declare. */
 interface Declined {
@@ -40,7 +18,11 @@ interface Declined {
   untilNs: number;
 }
 
-type PeriodEnd = Pick<ProgressPeriod, "endNs" | "servesEveryKey">;
+/** The event that may have changed the cluster's state. Its kind is "observed" if the state changed by itself. */
+export interface Change {
+  readonly kind: string;
+  readonly time: number;
+}
 
 export interface Recovery {
   readonly ns: number;
@@ -48,118 +30,104 @@ export interface Recovery {
   readonly unfinished?: string;
 }
 
-interface ProgressOptions {
-  readonly ownOperations?: readonly string[] | undefined;
-  readonly refusals?: { readonly [reason: string]: unknown } | undefined;
-  /** Whether a timeout caused this refusal, so that it is no answer. */
-  readonly isTimedOutRefusal?: (end: TraceEvent) => boolean;
-  readonly outside?: number;
-  /** The deadline of `progress`. Without it, no waits are tracked. */
-  readonly withinNs?: number | undefined;
-  readonly isRead?: (f: string) => boolean;
+interface ProgressOptions extends ProgressWording {
+  /** The operations that client programs start themselves. The workload does not keep attempting those. */
+  readonly ownOperations: readonly string[];
+  /** Whether this outcome is a success, a failed comparison or a refusal that the protocol declares. */
+  readonly isAnswer: (end: TraceEvent) => boolean;
+  /** Whether a timeout caused this refusal, so that it is no response. */
+  readonly isTimedOutRefusal: (end: TraceEvent) => boolean;
+  /** Endpoints from here on are no clients of the workload. */
+  readonly outside: number;
+  /** The deadline of `progress`. If it is Infinity, no waits are tracked. */
+  readonly withinNs: number;
+  readonly isRead: (f: string) => boolean;
 }
 
-/** A "change" in the cluster is neither the start nor the end of a fault, such as a backlog that has drained. */
-type ProgressStart = "fault" | "faultEnd" | "change";
+const NS_PER_MS = 1_000_000;
+const FAULT_STARTS = ["fault", "crash", "pause"];
+const FAULT_ENDS = ["faultEnd", "boot", "resume"];
 
-const STARTS_BY_EVENT: { readonly [kind: string]: ProgressStart } = {
-  fault: "fault", crash: "fault", pause: "fault", faultEnd: "faultEnd", boot: "faultEnd", resume: "faultEnd",
-};
-
-/** The moment from which clients must get on: the last at which a fault ended, or began that stays. */
 export class Progress implements TraceSink {
   readonly takesRoutine = false;
-  #sinceNs = 0;
-  #since: "start" | ProgressStart = "start";
-  #round = 0;
+  /** The workload's clients, by endpoint. */
+  readonly clients = new Completions<number>();
+  readonly #kinds = new Completions<string>();
+  readonly #options: ProgressOptions;
+  /** The event from which clients must make progress again. Undefined until the first fault. */
+  #since: Change | undefined;
   /** The last time at which an operation started or ended in any way. */
   #lastOperationNs = 0;
   /** If only joins have followed the last fault: its time, and the recovery from it before the latest one. */
   #beforeJoin: { readonly sinceNs: number; readonly recovery: Recovery | undefined } | undefined;
-  /** The first operation after that moment. */
-  #firstOperation = 0;
   #operations = 0;
-  /**
-   * The open operations' positions among the invocations, by operation ID. The IDs need not ascend: a caller may hold an
-   * invocation back until it has reached the cluster.
-   */
-  readonly #positions = new Map<number, number>();
-  readonly #clients = new Map<number, Waiting>();
-  readonly #kinds = new ProgressByKind();
-  readonly waits: Waits | undefined;
-  readonly withinNs: number;
-  readonly #isRead: (f: string) => boolean;
+  /** By operation. */
+  readonly #pending = new Map<number, Attempt>();
+  #hasRecovered = false;
+  readonly #waits: Waits | undefined;
   /** By kind of update, until it next succeeds. */
   readonly #declining = new Map<string, Declined>();
   /** The first of those that was longer than the deadline. */
   #declined: Declined | undefined;
-  /** Faults that found nobody, or lie in wait: nobody has anything to recover from. */
+  /** The faults that have had no effect so far, so that there is nothing to recover from. */
   readonly #idle = new Set<number>();
-  readonly #refusals: { readonly [reason: string]: unknown };
-  readonly #isTimedOutRefusal: ProgressOptions["isTimedOutRefusal"];
   /** The kinds of operation of which a timeout has aborted one, and none has succeeded since. */
   readonly #timingOut = new Set<string>();
 
-  /** Endpoints from here on are no clients of the workload. */
-  readonly #outside: number;
-  /** The operations that client programs start themselves. The workload does not keep attempting those. */
-  readonly #ownOperations: readonly string[];
-
-  /** `refusals`: those that count as answers, by their reason. */
-  constructor(options: ProgressOptions = {}) {
-    const { refusals = {}, outside = Infinity, ownOperations = [], withinNs, isRead = () => false } = options;
-    this.waits = withinNs === undefined ? undefined : new Waits(withinNs);
-    this.withinNs = withinNs ?? Infinity;
-    this.#isRead = isRead;
-    this.#refusals = refusals;
-    this.#isTimedOutRefusal = options.isTimedOutRefusal;
-    this.#outside = outside;
-    this.#ownOperations = ownOperations;
+  constructor(options: ProgressOptions) {
+    this.#options = options;
+    if (options.withinNs < Infinity) this.#waits = new Waits(options.withinNs);
   }
 
   event(event: TraceEvent): void {
-    if (OF_OPERATIONS.has(event.kind) && event.node < this.#outside) this.#lastOperationNs = event.time;
     switch (event.kind) {
       case "fault":
         if (isIdle(event)) this.#idle.add(event.fault);
-        else this.#begin("fault", event);
+        else this.#onFault(event);
         return;
       case "crash":
-        // What lay in wait strikes.
-        if (this.#idle.delete(event.fault)) this.#begin("fault", event);
+        // A fault that waited for its trigger now takes effect.
+        if (this.#idle.delete(event.fault)) this.#onFault(event);
         return;
       case "faultEnd":
-        if (!this.#idle.delete(event.fault)) this.#begin("faultEnd", event);
+        if (!this.#idle.delete(event.fault)) this.#onFault(event);
         return;
       case "invoke":
         return this.#invoke(event);
       case "ok":
-        this.#timingOut.delete(event.name);
-        this.#declining.delete(event.name);
-        return this.#end(event, true);
       case "fail":
-        return this.#fail(event);
       case "info":
-        // What is pending at the end of the run has not been given up.
-        if (event.reason !== "end of run") this.#end(event, false);
+        this.#end(event);
     }
   }
 
-  /** How many of the workload's clients have started an operation. */
-  get clients(): number {
-    return this.#clients.size;
+  /** An operation is sent to a sound node. */
+  route(operation: number, node: number): void {
+    const attempt = this.#pending.get(operation);
+    if (attempt !== undefined) this.#waits!.route(attempt, node);
   }
 
-  /** From the last fault until every client that went on had an answer, in nanoseconds; null where there was none, of either. */
-  timeToRecover(): number | null {
-    const asked = this.#asked();
-    if (this.#since === "start" || asked.length === 0) return null;
-    let lastNs = this.#sinceNs;
-    for (const [, { answeredNs }] of asked) {
-      if (answeredNs < 0) return null;
-      lastNs = Math.max(lastNs, answeredNs);
+  /** Clients must make progress again from this event on. Those that are not covered lose their pending operations. */
+  restart({ kind, time }: Change, isCovered = (_: number) => true): void {
+    this.#since = { kind, time };
+    this.#hasRecovered = false;
+    this.clients.clear();
+    this.#kinds.clear();
+    this.#declining.clear();
+    this.#declined = undefined;
+
+    // The suspects of an earlier period keep the attempts as they were.
+    for (const [operation, attempt] of this.#pending) {
+      if (!isCovered(attempt.client)) this.#pending.delete(operation);
+      else this.#pending.set(operation, { ...attempt, startNs: time, node: undefined, isEarlier: true });
     }
-    return lastNs - this.#sinceNs;
+    this.#waits?.restart(this.#pending.values());
+  }
+
+  /** From the last fault until every active client had a response. Infinity if there is no fault, client or response. */
+  timeToRecover(): number {
+    const clients = this.#activeClients();
+    return this.#since === undefined || clients.length === 0 ? Infinity : this.#longestWaitNs(clients);
   }
 
   /** The same for every kind of operation too. A join is no fault to recover from, unless it holds clients up. */
@@ -174,170 +142,168 @@ export class Progress implements TraceSink {
   }
 
   #latestRecovery(): Recovery | undefined {
-    if (this.#since === "start") return undefined;
+    if (this.#since === undefined) return undefined;
     const endNs = this.#lastOperationNs;
     const open = (unfinished: string): Recovery => ({ ns: endNs - this.#sinceNs, unfinished });
-    const stuck = this.#asked().filter(
-      ([, { answeredNs, gaveUp, firstNs }]) =>
-        answeredNs < 0 && (gaveUp || endNs - Math.max(firstNs, this.#sinceNs) >= LONG_WAIT_NS),
+    const stuck = this.#activeClients().filter(
+      ({ first, completedNs }) =>
+        completedNs === Infinity && (first.endNs < Infinity || endNs - first.startNs >= LONG_WAIT_NS),
     );
     if (stuck.length > 0) return open(`${count(stuck.length, "client")} completed no operation after the last fault`);
-    const kinds = this.#kinds.delayed(endNs).filter(({ f }) => !this.#ownOperations.includes(f));
-    const down = kinds.find(({ completedNs }) => completedNs < 0);
-    if (down !== undefined) return open(`no \`${down.f}\` completed after the last fault`);
-    const ns = this.timeToRecover();
-    if (ns === null) return undefined;
-    return { ns: Math.max(ns, ...kinds.map(({ completedNs }) => completedNs - this.#sinceNs)) };
+
+    const kinds = this.#kinds.delayed(endNs).filter(({ first }) => !this.#options.ownOperations.includes(first.f));
+    const down = kinds.find((kind) => !hasCompleted(kind));
+    if (down !== undefined) return open(`no \`${down.first.f}\` completed after the last fault`);
+
+    const ns = Math.max(this.timeToRecover(), this.#longestWaitNs(kinds));
+    return ns < Infinity ? { ns } : undefined;
   }
 
   /** The waits since the last fault that may be stalls. */
-  suspects(given: Omit<ProgressPeriod, "withinNs">, format: TimeFormat): Suspect[] {
-    const period = { ...given, withinNs: this.withinNs };
-    const sinceText = this.#sinceText(format);
-    return suspectsAmong(this.waits!.found, period, ({ subject, attempts: [first], untilNs }) => {
-      const { answeredNs } = this.#client(first!.client);
-      const isFirst = subject === "client" && (answeredNs < 0 || answeredNs >= untilNs);
-      return { isFirst, hasKindWorked: this.#kinds.hasCompleted(first!.f), sinceText };
+  suspects(given: Omit<ProgressPeriod, "withinNs" | "sinceText">): Suspect[] {
+    const period = { ...given, withinNs: this.#options.withinNs, sinceText: this.#sinceText };
+    const waits = this.#waits!.found.map((wait) => {
+      const { client, f } = wait.attempts[0]!;
+      const isFirst = wait.subject === "client" && (this.clients.get(client)?.completedNs ?? Infinity) >= wait.untilNs;
+      return { ...wait, isFirst, hasKindWorked: hasCompleted(this.#kinds.get(f)) };
     });
+    return suspectsAmong(waits, period);
   }
 
-  failure(stall: Suspect, wording: ProgressWording): Verdict {
-    return { ...this.#base, verdict: "fail", ...stallFailure(stall, wording) };
+  failure(stall: Suspect): Verdict {
+    return { ...this.#base, verdict: "fail", ...stallFailure(stall, this.#options) };
   }
 
   /** If no suspect was a stall. `undecided` may be one, and a copy of the run has served the clients in `served`. */
-  verdict(period: PeriodEnd, format: TimeFormat, undecided?: Suspect, served?: ReadonlySet<number>): Verdict {
-    const asked = this.#asked();
-    const since = this.#sinceText(format);
+  verdict(
+    { endNs, servesEveryKey }: Pick<ProgressPeriod, "endNs" | "servesEveryKey">,
+    undecided?: Suspect,
+    served?: ReadonlySet<number>,
+  ): Verdict {
+    const { format, withinNs, ownOperations } = this.#options;
+    const clients = this.#activeClients();
+    const since = this.#sinceText;
     const unknown = (detail: string): Verdict => ({ ...this.#base, verdict: "unknown", detail });
-    if (asked.length === 0) return unknown(`no client started an operation after ${since}`);
+    if (clients.length === 0) return unknown(`no client started an operation after ${since}`);
     if (undecided?.isOverdue === true) {
       const wait = `an operation that began at ${format(undecided.attempts[0]!.startNs)} got no response`;
       return unknown(`${wait}, and too few followed it to show a stall (to decide it, raise the rate)`);
     }
 
-    const waiting = asked.filter(([, { answeredNs }]) => answeredNs < 0);
-    const servedInCopy = waiting.filter(([client]) => served?.has(client)).length;
-    if (undecided !== undefined || waiting.length - servedInCopy === asked.length) {
-      const deadline = `${format(this.withinNs)} to complete an operation after ${since}`;
-      return unknown(`the run ended at ${format(period.endNs)}, before every client had had ${deadline}`);
+    const completed = clients.filter(hasCompleted);
+    const servedInCopy = clients.filter((client) => !hasCompleted(client) && served?.has(client.first.client));
+    if (undecided !== undefined || completed.length + servedInCopy.length === 0) {
+      const deadline = `${format(withinNs)} to complete an operation after ${since}`;
+      return unknown(`the run ended at ${format(endNs)}, before every client had had ${deadline}`);
     }
-    return { ...this.#base, verdict: "pass", ...this.#pass(period, format, servedInCopy) };
+
+    const abandoned = this.#kinds.abandoned(ownOperations);
+    const gap = abandoned && `no \`${abandoned}\` was attempted after that, although they were common before`;
+    const blockedKey = servesEveryKey ? undefined : this.#blockedKeyText();
+    const evidence = { count: clients.length, noun: "client", gap, warning: blockedKey ?? this.#declinedText() };
+    const inCopy = `${count(servedInCopy.length, "client")} only in a copy of the run, by trying again`;
+    const detail =
+      servedInCopy.length > 0
+        ? `clients completed operations after ${since}, ${inCopy}`
+        : this.#recoveryText(this.#longestWaitNs(completed), endNs);
+    return { ...this.#base, verdict: "pass", evidence, detail };
   }
 
   get #base() {
-    const counts = { operations: this.#operations, explored: this.#asked().length };
+    const counts = { operations: this.#operations, explored: this.#activeClients().length };
     return { consistency: "progress", model: "clients", algorithm: "first answers", ...counts };
   }
 
-  #pass(period: PeriodEnd, format: TimeFormat, servedInCopy: number): Pick<Verdict, "evidence" | "detail"> {
-    const { endNs, servesEveryKey } = period;
-    const asked = this.#asked();
-    const since = this.#sinceText(format);
-    const abandoned = this.#kinds.abandoned(this.#ownOperations);
-    const gap = abandoned && `no \`${abandoned}\` was attempted after that, although they were common before`;
-    const blockedKey = servesEveryKey ? undefined : this.#blockedKeyText(format);
-    const evidence = { count: asked.length, noun: "client", gap, warning: blockedKey ?? this.#declinedText(format) };
-    if (servedInCopy > 0) {
-      const inCopy = `${count(servedInCopy, "client")} only in a copy of the run, by trying again`;
-      return { evidence, detail: `clients completed operations after ${since}, ${inCopy}` };
-    }
-
-    const tookNs = Math.max(0, ...asked.map(([, { answeredNs }]) => answeredNs - this.#sinceNs));
-    const wholeMs = Math.ceil(tookNs / NS_PER_MS) * NS_PER_MS;
-    const who = this.#clients.size > asked.length ? "every active client" : "every client";
-    const detail = `${who} completed an operation within ${format(wholeMs)} of ${since}`;
-    const last = this.#kinds.lastToRecover(this.#sinceNs + tookNs, endNs);
-    const but = last && `, but no new \`${last.f}\` completed until ${format(last.completedNs)}`;
-    return { evidence, detail: detail + (but ?? "") };
+  get #sinceNs(): number {
+    return this.#since?.time ?? 0;
   }
 
-  #begin(since: "fault" | "faultEnd", event: TraceEvent): void {
+  #longestWaitNs(waiting: readonly Attempts[]): number {
+    return waiting.reduce((ns, { completedNs }) => Math.max(ns, completedNs - this.#sinceNs), 0);
+  }
+
+  /** The clients that started an operation after the last fault, or still wait for an earlier one. */
+  #activeClients(): Attempts[] {
+    const waiting = Array.from(this.#pending.values(), (attempt) => [attempt.client, attemptsFrom(attempt)] as const);
+    return [...new Map([...waiting, ...this.clients]).values()];
+  }
+
+  #onFault(event: TraceEvent): void {
     if (event.name !== "join") this.#beforeJoin = undefined;
-    else if (since === "fault" && this.#since !== "start")
+    else if (event.kind === "fault" && this.#since !== undefined)
       this.#beforeJoin = { sinceNs: this.#beforeJoin?.sinceNs ?? this.#sinceNs, recovery: this.recovery() };
     this.restart(event);
   }
 
-  /** Clients must make progress again from this event on. */
-  restart(event: Pick<TraceEvent, "time"> & { readonly kind: string }): void {
-    this.#since = STARTS_BY_EVENT[event.kind] ?? "change";
-    this.#sinceNs = event.time;
-    this.#firstOperation = this.#operations;
-    this.#round += 1;
-    this.#kinds.restart();
-    this.waits?.restart(event.time);
-    this.#declining.clear();
-    this.#declined = undefined;
+  #invoke({ node: client, name: f, key, data: value, id: event, time: startNs, operation }: TraceEvent): void {
+    if (client >= this.#options.outside) return;
+    const attempt = { client, f, key, value, event, startNs, endNs: Infinity, isAfterRecovery: this.#hasRecovered };
+    this.#lastOperationNs = startNs;
+    this.#operations += 1;
+    this.#pending.set(operation, attempt);
+
+    this.clients.invoke(client, attempt);
+    this.#kinds.invoke(f, attempt);
+    this.#waits?.invoke(attempt);
   }
 
-  #invoke(event: TraceEvent): void {
-    if (event.node >= this.#outside) return;
-    const position = this.#operations++;
-    this.#positions.set(event.operation, position);
-    this.#kinds.invoke(event, position);
-    this.waits?.invoke(event);
-    const client = this.#client(event.node);
-    client.open += 1;
-    if (client.firstNs >= 0) return;
-    client.firstNs = event.time;
-    client.firstOperation = position;
-  }
+  #end(event: TraceEvent): void {
+    const { kind, name: f, reason, operation, time } = event;
+    const attempt = this.#pending.get(operation);
+    if (attempt === undefined) return;
+    this.#lastOperationNs = time;
+    // An operation that is pending at the end of the run has not been given up.
+    if (kind === "info" && reason === "end of run") return;
 
-  #fail(event: TraceEvent): void {
-    if (this.#isTimedOutRefusal?.(event)) this.#timingOut.add(event.name);
-    const isRefusal = Object.hasOwn(this.#refusals, event.reason);
+    if (this.#options.isTimedOutRefusal(event)) this.#timingOut.add(f);
+    if (kind === "ok") {
+      this.#timingOut.delete(f);
+      this.#declining.delete(f);
+    }
+
     // Operations that wait for their timeout hold locks. The conflicts with those belong to the same outage.
-    const isOutage = isRefusal && this.#timingOut.has(event.name);
-    this.#end(event, !isOutage && (isRefusal || event.reason === "mismatch"), isOutage);
-  }
+    const isAnswer = this.#options.isAnswer(event);
+    attempt.metOutage = isAnswer && reason !== "mismatch" && this.#timingOut.has(f);
+    attempt.endNs = time;
+    this.#pending.delete(operation);
 
-  /** `isOutage`: it was refused because the system cannot serve it, and not because the system declines it. */
-  #end(event: TraceEvent, isAnswer: boolean, isOutage = false): void {
-    if (event.node >= this.#outside) return;
-    const position = this.#positions.get(event.operation) ?? -1;
-    this.#positions.delete(event.operation);
-    this.#kinds.end(event, position, isAnswer);
-    const client = this.#client(event.node);
-    client.open -= 1;
-    this.waits?.end(event, isAnswer || (!isOutage && this.#declines(event)), isOutage);
-    if (position < this.#firstOperation) client.openBefore -= 1;
-    else if (isAnswer && client.answeredNs < 0) client.answeredNs = event.time;
-    if (!isAnswer && position === client.firstOperation) client.gaveUp = true;
+    const isCompleted = isAnswer && !attempt.metOutage;
+    const isResponse = isAnswer ? isCompleted : kind === "fail" && this.#declines(event);
+    this.#waits?.end(attempt, isResponse, kind !== "info");
+    if (attempt.isEarlier) return;
+
+    this.#hasRecovered ||= isCompleted;
+    this.clients.end(attempt.client, attempt, isCompleted);
+    this.#kinds.end(f, attempt, isCompleted);
   }
 
   /** A store that has sold out declines updates, and is correct. One that has served none since the fault is not. */
-  #declines({ kind, name: f, reason: error, time }: TraceEvent): boolean {
-    if (kind !== "fail" || this.#isRead(f) || !this.#kinds.hasCompleted(f)) return false;
+  #declines({ name: f, reason: error, time }: TraceEvent): boolean {
+    if (this.#options.isRead(f) || !hasCompleted(this.#kinds.get(f))) return false;
     const declined = this.#declining.get(f) ?? { f, error, fromNs: time, untilNs: time };
     this.#declining.set(f, declined);
     declined.untilNs = time;
-    if (time - declined.fromNs > this.withinNs) this.#declined ??= declined;
+    if (time - declined.fromNs > this.#options.withinNs) this.#declined ??= declined;
     return true;
   }
 
-  /** What is known of a client since the last fault; it begins anew with each. */
-  #client(endpoint: number): Waiting {
-    let client = this.#clients.get(endpoint);
-    if (client === undefined) {
-      client = { ...NO_ATTEMPT, round: -1, open: 0, openBefore: 0 };
-      this.#clients.set(endpoint, client);
-    }
-    if (client.round === this.#round) return client;
-    return Object.assign(client, NO_ATTEMPT, { round: this.#round, openBefore: client.open });
-  }
+  #recoveryText(tookNs: number, endNs: number): string {
+    const { format } = this.#options;
+    const wholeMs = Math.ceil(tookNs / NS_PER_MS) * NS_PER_MS;
+    const who = this.clients.totals.size > this.#activeClients().length ? "every active client" : "every client";
+    const text = `${who} completed an operation within ${format(wholeMs)} of ${this.#sinceText}`;
 
-  /** The clients that went on: they began something after the last fault, or are waiting still for what they began before. */
-  #asked(): [endpoint: number, client: Waiting][] {
-    const all = [...this.#clients.keys()].sort((a, b) => a - b).map((endpoint): [number, Waiting] => [endpoint, this.#client(endpoint)]);
-    return all.filter(([, { firstNs, openBefore }]) => firstNs >= 0 || openBefore > 0);
+    const [last] = this.#kinds.delayed(endNs).filter(hasCompleted).sort((a, b) => b.completedNs - a.completedNs);
+    if (last === undefined || last.completedNs - this.#sinceNs - tookNs < LONG_WAIT_NS) return text;
+    return `${text}, but no new \`${last.first.f}\` completed until ${format(last.completedNs)}`;
   }
 
   /** Where the protocol does not guarantee every key, one that stops responding is only a warning. */
-  #blockedKeyText(format: TimeFormat): string | undefined {
-    const blocked = this.waits!.found.find(({ subject, attempts, untilNs }) => {
+  #blockedKeyText(): string | undefined {
+    const { format, withinNs } = this.#options;
+    const blocked = this.#waits!.found.find(({ subject, attempts, untilNs }) => {
       const isUnserved = subject === "key" && untilNs === Infinity;
-      return isUnserved && attempts.at(-1)!.startNs - attempts[0]!.startNs > this.withinNs;
+      return isUnserved && attempts.at(-1)!.startNs - attempts[0]!.startNs > withinNs;
     });
     if (blocked === undefined) return undefined;
     const { f, key, startNs } = blocked.attempts[0]!;
@@ -345,8 +311,9 @@ export class Progress implements TraceSink {
     return `${claim}: none of ${blocked.attempts.length} completed after ${format(startNs)}`;
   }
 
-  #declinedText(format: TimeFormat): string | undefined {
+  #declinedText(): string | undefined {
     if (this.#declined === undefined) return undefined;
+    const { format } = this.#options;
     const { f, error, fromNs, untilNs } = this.#declined;
     return (
       `no \`${f}\` succeeded between ${format(fromNs)} and ${format(untilNs)}, and \`progress\` counts the error ` +
@@ -354,14 +321,18 @@ export class Progress implements TraceSink {
     );
   }
 
-  #sinceText(format: TimeFormat): string {
-    if (this.#since === "start") return "the start of the run";
-    if (this.#since === "change") return `the last change in the cluster (${format(this.#sinceNs)})`;
-    return `the ${this.#since === "fault" ? "start" : "end"} of the last fault (${format(this.#sinceNs)})`;
+  get #sinceText(): string {
+    if (this.#since === undefined) return "the start of the run";
+    const { kind, time } = this.#since;
+    const at = this.#options.format(time);
+    if (FAULT_STARTS.includes(kind)) return `the start of the last fault (${at})`;
+    if (FAULT_ENDS.includes(kind)) return `the end of the last fault (${at})`;
+    // Such as a backlog that has drained.
+    return `the last change in the cluster (${at})`;
   }
 }
 
 /** A `heal` counts through the faults that it ends, which may have had no effect. */
 function isIdle({ name, data }: TraceEvent): boolean {
-  return name === "heal" || (data as { readonly did?: boolean } | null)?.did === false;
+  return name === "heal" || Object(data).did === false;
 }

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { Progress } from "../../sim/check/progress.ts";
-import { verdictOfHistory } from "../../sim/check/progress-suspects.ts";
+import { isUndecided, showsStall } from "../../sim/check/progress-suspects.ts";
 import { secondsText } from "../../sim/check/words.ts";
+import { isAnswer } from "../../sim/metrics/operations.ts";
 import { TraceEvent } from "../../sim/trace/event.ts";
 import { runScenario } from "./running.ts";
 import { mistakes, scenarioOf } from "./support.ts";
@@ -17,7 +18,10 @@ interface Happening extends Partial<TraceEvent> {
 }
 
 function recoveryFrom(events: readonly Happening[], withinNs = 100): Progress {
-  const recovery = new Progress({ withinNs, isRead: (f) => f === "read" });
+  const recovery = new Progress({
+    withinNs, isRead: (f) => f === "read", nameOf: clientOf, format: secondsText,
+    ownOperations: [], isAnswer, isTimedOutRefusal: () => false, outside: Infinity,
+  });
   events.forEach((event, id) => recovery.event(Object.assign(new TraceEvent(), { id }, event)));
   return recovery;
 }
@@ -27,10 +31,10 @@ function verdictWithoutCopy(events: readonly Happening[], endNs: number, withinN
   const progress = recoveryFrom(events, withinNs);
   const sinceNs = events.findLast(({ kind }) => kind === "fault" || kind === "faultEnd")?.time ?? 0;
   const period = { sinceNs, endNs, lingersUntilNs: 0, isLast: true, servesEveryKey: true };
-  const suspects = progress.suspects(period, secondsText);
-  const stall = suspects.find((suspect) => verdictOfHistory(suspect) === "fail");
-  if (stall !== undefined) return progress.failure(stall, { nameOf: clientOf, format: secondsText });
-  return progress.verdict(period, secondsText, suspects.find((suspect) => verdictOfHistory(suspect) === "unknown"));
+  const suspects = progress.suspects(period);
+  const stall = suspects.find(showsStall);
+  if (stall !== undefined) return progress.failure(stall);
+  return progress.verdict(period, suspects.find(isUndecided));
 }
 
 const invoke = (time: number, node: number, operation: number): Happening => ({ kind: "invoke", time, node, operation });
@@ -41,7 +45,8 @@ const faultEnd = (time: number): Happening => ({ kind: "faultEnd", time });
 
 /** The verdict with 100 allowed, at the end of a run of 1000. */
 const judged = (events: readonly Happening[], end = 1000): readonly [verdict: string, time: number | null] => {
-  return [verdictWithoutCopy(events, end).verdict, recoveryFrom(events).timeToRecover()];
+  const timeNs = recoveryFrom(events).timeToRecover();
+  return [verdictWithoutCopy(events, end).verdict, timeNs === Infinity ? null : timeNs];
 };
 
 describe("progress after the last fault, by the history alone", () => {

@@ -5,7 +5,14 @@ import type { SourceFrame } from "../../sim/explain/steps/index.ts";
 import { tellPlacesBy } from "../../sim/runtime/thrown.ts";
 import type { CarriedModule } from "../model/navigation/carried.ts";
 import { excerptsOf, type SourcePosition } from "../step/excerpts.ts";
-import { BUNDLED_SOURCES, CARRIED_SOURCES, decodeIndex, type CarriedSources, type Excerpt, type SourceIndex } from "../step/wire.ts";
+import {
+  BUNDLED_SOURCES,
+  CARRIED_SOURCES,
+  decodeIndex,
+  type CarriedSources,
+  type Excerpt,
+  type SourceIndex,
+} from "../step/wire.ts";
 
 interface StackFrame {
   readonly script: string;

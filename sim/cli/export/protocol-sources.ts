@@ -9,7 +9,13 @@ import { readFileSync } from "node:fs";
 import { posix } from "node:path";
 import { inflateSync } from "node:zlib";
 import { workerCode } from "../../../viz/packedWorker.node.ts";
-import { BUNDLED_SOURCES, CARRIED_SOURCES, decodeIndex, encodeIndex, type SourceIndex } from "../../../viz/step/wire.ts";
+import {
+  BUNDLED_SOURCES,
+  CARRIED_SOURCES,
+  decodeIndex,
+  encodeIndex,
+  type SourceIndex,
+} from "../../../viz/step/wire.ts";
 import { PRESET_MODELS } from "../../explain/families.ts";
 import { protocolFolder } from "../../reference/protocol-folder.node.ts";
 

@@ -14,11 +14,12 @@ import { formatDuration } from "../../scenario/values/quantities.ts";
 import { formatTime } from "../../text/units.ts";
 import type { Insistence } from "../../world/config.ts";
 import { healedCopy, needsRecovery, type Healed } from "../cluster/liveness/healing.ts";
-import { deadlineIn, observeLiveness } from "../cluster/liveness/observer.ts";
+import { observeLiveness } from "../cluster/liveness/observer.ts";
 import { observeReplicas } from "../replicas/replicas.ts";
 import { observeHistory } from "./history.ts";
 import { observeProgress } from "./progress.ts";
 import { asFlags, canCopy, FollowUp, settingsToHeal, settingsToShow, type Sliced } from "./rules/continuation.ts";
+import { deadlineIn } from "../../scenario/outcome/deadlines.ts";
 
 type Guarantee = LiveMembers["guarantee"];
 

@@ -5,7 +5,7 @@
  */
 import type { LiveFacts, LiveOperation } from "../../protocol.ts";
 import { because } from "../../protocol/live.ts";
-import type { Quorum } from "../../protocol/observation/quorums.ts";
+import { quorumSize, type Quorum } from "../../protocol/observation/quorums.ts";
 import type { World } from "../../world/world.ts";
 import { declaredQuorums } from "../cluster/cluster-view.ts";
 
@@ -72,9 +72,8 @@ export function missingQuorumEverywhere(world: World, facts: LiveFacts): string 
   return undefined;
 }
 
-function requirementOf({ voters, size }: Quorum): { needed: number; noun: string } {
-  const majority = Math.floor(voters.length / 2) + 1;
-  return { needed: size ?? majority, noun: size === undefined ? "majority" : "quorum" };
+function requirementOf(quorum: Quorum): { needed: number; noun: string } {
+  return { needed: quorumSize(quorum), noun: quorum.size === undefined ? "majority" : "quorum" };
 }
 
 function canSend(world: World, from: string, to: string): boolean {

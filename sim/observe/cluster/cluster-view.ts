@@ -14,7 +14,6 @@ import { membershipChanges } from "../../scenario/contract/members.ts";
 
 /** `electors`: the nodes that elect a leader, in place of the protocol's quorums. A service's instances are such. */
 export function watchLeaders(leaderships: Leaderships, world: World, electors?: readonly string[]): void {
-  const { network, clogs } = world;
   const indexByName = new Map(world.nodes.map(({ id, index }) => [id, index]));
 
   /** A twin is a second node with a voter's name. The voter counts once, through the one that the leader reaches. */
@@ -28,7 +27,7 @@ export function watchLeaders(leaderships: Leaderships, world: World, electors?: 
   }
 
   const view: ClusterView = {
-    isOpen: (from, to) => network.canDeliver(from, to) && !clogs.isClogged({ from, to }),
+    isOpen: (from, to) => world.isOpen(from, to),
     quorums(part, leader) {
       try {
         const quorums = electors ? [quorumOfElectors(world, electors, leader)] : declaredQuorums(world, part, leader);

@@ -4,6 +4,8 @@ export interface Quorum {
   readonly size?: number;
 }
 
+export const quorumSize = ({ voters, size }: Quorum): number => size ?? Math.floor(voters.length / 2) + 1;
+
 /**
  * The quorums that a leader needs now, all of them. `leader` is what its `inspect` shows, and `nodes` are the initial
  * nodes. Without this function, it needs a majority of those, or with `copes` of the nodes that are present.

@@ -19,6 +19,7 @@ import { isFields, omit, scaleTimes, type Fields } from "../../campaign/swarm/da
 import { PATTERNS } from "../../campaign/swarm/faults/choose-patterns.ts";
 import { anyTarget, fault, type Pattern, type Stage } from "../../campaign/swarm/faults/patterns.ts";
 import { DEFAULT_TIMESCALE_MS } from "../../campaign/swarm/timescale.ts";
+import { deadlineIn } from "../../scenario/outcome/deadlines.ts";
 
 export interface ClusterPlan {
   readonly instances: readonly string[];
@@ -65,9 +66,7 @@ export function clusterPlan(
   if (service === undefined || instances.length < 2) return undefined;
 
   const { from, until, clients } = workload;
-  const faultFreeNs =
-    expect.flatMap((expectation) => (expectation.type === "progress" ? [expectation.within] : []))[0] ??
-    (until - from) / 5;
+  const faultFreeNs = deadlineIn(expect, "progress") ?? (until - from) / 5;
   return {
     instances,
     hasLeader: hasLeader || hasPrimary,

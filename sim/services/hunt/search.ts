@@ -46,6 +46,7 @@ import {
   scatteredActions,
 } from "./rounds.ts";
 import type { Pattern, Stage, Targets } from "./stage.ts";
+import { deadlineIn } from "../../scenario/outcome/deadlines.ts";
 
 export interface SearchPlan extends SearchInput {
   readonly targets: Targets;
@@ -154,7 +155,7 @@ export function searchPlan(
   const targets = targetsOf(deployment, clients);
 
   // The faults end in time for the expected progress, or else before the last fifth of the workload.
-  const progress = expect.flatMap((expectation) => (expectation.type === "progress" ? [expectation.within] : []))[0];
+  const progress = deadlineIn(expect, "progress");
   const faultFreeNs = progress ?? (until - from) / 5;
   const fromMs = Math.ceil(from / NS_PER_MS);
   const untilMs = Math.floor((until - faultFreeNs) / NS_PER_MS);

@@ -4,6 +4,7 @@
  */
 import type { Action, SideView } from "../wire.ts";
 import type { LiveCluster } from "./cluster.ts";
+import { connectedGroups } from "../../../sim/data/connected-groups.ts";
 
 /** The group of each slot: from the user's latest partition, or else from the first cluster's network. */
 export function groupsOf(clusters: readonly LiveCluster[], applied: readonly Action[]): number[] {
@@ -21,23 +22,11 @@ function componentsOf({ world, prepared: { slots } }: LiveCluster): number[] {
     return fault !== undefined && fault.kind !== "block";
   };
 
-  // Each slot starts with a unique label. An absent node joins the first one that is present.
-  const present = [...slots.entries()].filter(([, node]) => world.node(node).isThere);
-  const firstPresentSlot = present[0]?.[0] ?? 0;
-  let labels = slots.map((node, slot) => (world.node(node).isThere ? slot : firstPresentSlot));
-
-  // An open link merges the components of its ends.
-  for (const [fromSlot, from] of present) {
-    for (const [toSlot, to] of present) {
-      if (isPartitioned(from, to)) continue;
-      const kept = labels[fromSlot]!;
-      const replaced = labels[toSlot];
-      labels = labels.map((label) => (label === replaced ? kept : label));
-    }
-  }
-
-  const distinctLabels = [...new Set(labels)];
-  return labels.map((label) => distinctLabels.indexOf(label));
+  const present = slots.filter((node) => world.node(node).isThere);
+  const groups = connectedGroups(present, (from, to) => !isPartitioned(from, to));
+  const groupOf = (node: number): number => groups.findIndex((group) => group.includes(node));
+  // An absent node joins the first one that is present.
+  return slots.map((node) => Math.max(0, groupOf(node)));
 }
 
 /** The directed links that are cut within a group. */

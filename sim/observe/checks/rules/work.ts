@@ -13,7 +13,7 @@ import { workMetric, workValues, type WorkBalance } from "../../../metrics/work/
 import { WorkWatch } from "../../../metrics/work/watch.ts";
 import type { ExpectationResult, RunResult } from "../../../result/result.ts";
 import { PROGRESS_WITHIN } from "../../../scenario/format/expect.ts";
-import { progressDeadlineOf } from "../../../scenario/outcome/progress-deadline.ts";
+import { progressDeadlineOf } from "../../../scenario/outcome/deadlines.ts";
 import { hasOnlyDefaultChecks } from "../../../scenario/protocol/added-guarantees.ts";
 import { didYouMean, inputError } from "../../../scenario/reading/diagnostics.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";

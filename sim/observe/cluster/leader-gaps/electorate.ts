@@ -7,6 +7,7 @@ import type { GapCause, LeaderGap } from "../../../metrics/leader-gap.ts";
 import type { World } from "../../../world/world.ts";
 import { declaredQuorums } from "../cluster-view.ts";
 import { factsOf } from "../../clients/obstacles.ts";
+import { quorumSize } from "../../../protocol/observation/quorums.ts";
 
 type Shortfall = Extract<GapCause, { readonly type: "noQuorum" }>;
 
@@ -34,8 +35,14 @@ export class Electorate {
   shortfallOf(node: string): Shortfall | undefined {
     const { reachable } = factsOf(this.#world);
     return declaredQuorums(this.#world, this.#part, this.#world.endpoint(node))
-      .map(({ voters, size = Math.floor(voters.length / 2) + 1 }): Shortfall => {
-        return { type: "noQuorum", largest: reachable(node, voters).length, needed: size, voters: voters.length };
+      .map((quorum): Shortfall => {
+        const { voters } = quorum;
+        return {
+          type: "noQuorum",
+          largest: reachable(node, voters).length,
+          needed: quorumSize(quorum),
+          voters: voters.length,
+        };
       })
       .find(({ largest, needed }) => largest < needed);
   }

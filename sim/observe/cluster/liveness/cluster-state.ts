@@ -14,16 +14,15 @@
  *
  * Unless the protocol declares the excuse, it holds only if the cluster recovers in a healed copy (healing.ts).
  */
-import { listOf } from "../../../explain/index.ts";
+import { connectedGroups } from "../../../data/connected-groups.ts";
+import { namesText } from "../../../explain/impact.ts";
 import type { LiveMembers } from "../../../protocol.ts";
 import type { Applicability } from "../../../scenario/outcome/expectations.ts";
 import type { World } from "../../../world/world.ts";
 import { membershipOf } from "./members.ts";
-import { isOpen, isOverloaded, linkFlaw, nodeFlaw } from "./soundness.ts";
+import { isOverloaded, isSoundBothWays, linkFlaw, nodeFlaw } from "./soundness.ts";
 import { toleranceOf, toleratesBrokenLinks } from "../../../scenario/contract/sufficiency.ts";
 import { Sufficiency } from "./sufficiency.ts";
-
-const MAX_NAMED_NODES = 5;
 
 export interface ClusterState {
   readonly applicability: Applicability;
@@ -53,12 +52,15 @@ interface Defect {
   readonly isBlockedLink: boolean;
 }
 
+export const degraded = (because: string): Applicability => ({ type: "excused", kind: "degraded", because });
+
 export function clusterStateOf(world: World, query: StateQuery): ClusterState {
   const membership = membershipOf(world, query.hadCommand);
   const { members } = membership;
   const sufficiency = new Sufficiency(world, query.guarantee, membership);
 
-  const groups = connectedGroups(world, members);
+  const running = members.filter((node) => world.node(node).isRunning);
+  const groups = connectedGroups(running, (from, to) => world.isOpen(from, to)).sort((a, b) => b.length - a.length);
   const group = groups.find((nodes) => sufficiency.of(nodes) === true) ?? groups[0] ?? [];
   const defects = defectsIn(world, group, query);
   const soundNodes = withoutDefects(group, defects);
@@ -76,15 +78,11 @@ export function clusterStateOf(world: World, query: StateQuery): ClusterState {
       const areBrokenLinks = defects.every(({ isBlockedLink }) => isBlockedLink);
       const mayIgnore = areBrokenLinks && toleratesBrokenLinks(world.protocol, sufficiency.setup);
       const hasNothingToCompare = query.guarantee === "converged" && core.size < 2;
-      if (isEnough !== true || !mayIgnore || hasNothingToCompare) {
-        return { type: "excused", kind: "degraded", because: defects[0]!.flaw };
-      }
+      if (isEnough !== true || !mayIgnore || hasNothingToCompare) return degraded(defects[0]!.flaw);
     }
 
     const busy = soundNodes.find((node) => isOverloaded(world, node, query.limitNs));
-    if (busy !== undefined) {
-      return { type: "excused", kind: "degraded", because: `${world.nameOf(busy)} is overloaded` };
-    }
+    if (busy !== undefined) return degraded(`${world.nameOf(busy)} is overloaded`);
     if (isEnough === true) return { type: "applies" };
 
     const without = missingText(world, members, soundNodes);
@@ -108,32 +106,10 @@ export function clusterStateOf(world: World, query: StateQuery): ClusterState {
 export function servedClients(world: World, state: ClusterState, limitNs: number): Set<number> {
   function isServed(client: number): boolean {
     if (world.processOf(client)?.isRunning === false) return false;
-    const unreachable = [...state.core].filter(
-      (node) => linkFlaw(world, client, node, limitNs) ?? linkFlaw(world, node, client, limitNs),
-    );
+    const unreachable = [...state.core].filter((node) => !isSoundBothWays(world, client, node, limitNs));
     return unreachable.length <= state.toleratedUnreachable && unreachable.length < state.core.size;
   }
   return new Set(world.clients.map(({ index }) => index).filter(isServed));
-}
-
-/** The running members, in groups between which no message can pass. The largest comes first. */
-function connectedGroups(world: World, members: readonly number[]): number[][] {
-  const ungrouped = new Set(members.filter((node) => world.node(node).isRunning));
-  const groups: number[][] = [];
-  for (const first of ungrouped) {
-    const group = [first];
-    ungrouped.delete(first);
-    // The loop also visits the nodes that it adds.
-    for (const node of group) {
-      for (const other of ungrouped) {
-        if (!isOpen(world, node, other) && !isOpen(world, other, node)) continue;
-        ungrouped.delete(other);
-        group.push(other);
-      }
-    }
-    groups.push(group);
-  }
-  return groups.sort((a, b) => b.length - a.length);
 }
 
 function defectsIn(world: World, group: readonly number[], { flawedLinks, limitNs }: StateQuery): Defect[] {
@@ -146,7 +122,7 @@ function defectsIn(world: World, group: readonly number[], { flawedLinks, limitN
   const inGroup = new Set(group);
   for (const [from, to] of flawedLinks) {
     const flaw = inGroup.has(from) && inGroup.has(to) ? linkFlaw(world, from, to, limitNs) : undefined;
-    if (flaw !== undefined) defects.push({ nodes: [from, to], flaw, isBlockedLink: !isOpen(world, from, to) });
+    if (flaw !== undefined) defects.push({ nodes: [from, to], flaw, isBlockedLink: !world.isOpen(from, to) });
   }
   return defects;
 }
@@ -167,9 +143,5 @@ function withoutDefects(group: readonly number[], defects: readonly Defect[]): r
 function missingText(world: World, members: readonly number[], available: readonly number[]): string {
   const present = new Set(available);
   const missing = members.flatMap((node) => (present.has(node) ? [] : world.nameOf(node)));
-  if (missing.length === 0) return "in the nodes' current state";
-
-  const named = missing.slice(0, MAX_NAMED_NODES);
-  if (missing.length > MAX_NAMED_NODES) named.push(`${missing.length - MAX_NAMED_NODES} more`);
-  return `without ${listOf(named)}`;
+  return missing.length === 0 ? "in the nodes' current state" : `without ${namesText(missing)}`;
 }

@@ -45,7 +45,7 @@ export function appliesIn(world: World, guarantee: LiveMembers["guarantee"]): Cl
 /** Undefined if the run needs no such copy or has none, or if the guarantee would not apply there either. */
 export function healedCopy(run: Run, periods: Periods, withinNs = 0, outages = OUTAGES): Healed | undefined {
   const { applicability, mayHideLoss } = periods.current!;
-  const isDeclared = applicability.type === "excused" && !needsRecovery(applicability);
+  const isDeclared = applicability.type === "excused" && applicability.isDeclared;
   if (isDeclared || !canCopy(run) || run.world.watch.violations.length > 0) return undefined;
 
   const world = withoutMachine(() => run.world.copy({ strict: run.world.isStrict }));

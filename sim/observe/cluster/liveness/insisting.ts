@@ -8,7 +8,8 @@ import {
   attemptsToRepeat,
   isLate,
   isOfClients,
-  verdictOfHistory,
+  isUndecided,
+  showsStall,
   type Suspect,
 } from "../../../check/progress-suspects.ts";
 import type { Attempt } from "../../../check/progress-waits.ts";
@@ -21,7 +22,7 @@ import type { World } from "../../../world/world.ts";
 import { canCopy, Continuation, inSlices, type Sliced } from "../../checks/rules/continuation.ts";
 
 /** How many operations the client sends within one deadline. On sound links, loss cannot hit them all. */
-export const ATTEMPTS = 20;
+const ATTEMPTS = 20;
 /** So many could overload a slow system, so a second copy tries only this many. */
 const FEW_ATTEMPTS = 4;
 
@@ -30,17 +31,15 @@ export type Recovery = "recovered" | "stalled" | "undecided";
 
 export interface StallSearch {
   /** `insistence` is absent if the history had to decide. */
-  stall?: { readonly suspect: Suspect; readonly insistence?: Insistence };
-  undecided?: Suspect;
+  readonly stall?: { readonly suspect: Suspect; readonly insistence?: Insistence };
+  readonly undecided?: Suspect;
   /** The clients that got a response in a copy. */
-  readonly served: Set<number>;
+  readonly served?: Set<number>;
 }
 
 export function searchHistory(suspects: readonly Suspect[]): StallSearch {
-  const having = (verdict: string) => suspects.find((suspect) => verdictOfHistory(suspect) === verdict);
-  const suspect = having("fail");
-  const undecided = having("unknown");
-  return { ...(suspect && { stall: { suspect } }), ...(undecided && { undecided }), served: new Set() };
+  const suspect = suspects.find(showsStall);
+  return suspect === undefined ? { undecided: suspects.find(isUndecided) } : { stall: { suspect } };
 }
 
 /** Only its program can start an operation such as a consumer's poll, and a client that is down starts none. */
@@ -55,17 +54,14 @@ export function* searchCopies(run: Run, suspects: readonly Suspect[]): Sliced<St
   /** Many subjects wait for the same operation. */
   const tried = new Set<string>();
   function* stallOf(world: World, suspect: Suspect, attempt: Attempt): Sliced<StallSearch["stall"]> {
-    const { fromNs, period } = suspect;
-    const pace = { at: Math.max(world.now, fromNs), every: Math.ceil(period.withinNs / ATTEMPTS), times: ATTEMPTS };
-    const insistence = { ...pace, ...operationToRepeat(world, suspect, attempt) };
+    const insistence = insistenceOn(world, suspect, attempt, Math.max(world.now, suspect.fromNs));
     const trial = `${attempt.event} ${insistence.at}`;
     if (tried.has(trial)) return undefined;
     tried.add(trial);
 
     let recovery = canRepeat(world, attempt) ? yield* insist(world, suspect, insistence) : "undecided";
-    if (recovery === "stalled" && verdictOfHistory(suspect) !== "fail") {
-      const gentle = { ...insistence, every: Math.ceil(period.withinNs / FEW_ATTEMPTS), times: FEW_ATTEMPTS };
-      recovery = yield* insist(world, suspect, gentle);
+    if (recovery === "stalled" && !showsStall(suspect)) {
+      recovery = yield* insist(world, suspect, { ...insistence, ...paceOf(FEW_ATTEMPTS, suspect.period.withinNs) });
     }
     if (recovery === "recovered") served.add(attempt.client);
     if (recovery === "undecided") undecided.add(suspect);
@@ -74,7 +70,7 @@ export function* searchCopies(run: Run, suspects: readonly Suspect[]): Sliced<St
 
   for (const suspect of suspects.filter(({ isOpen }) => isOpen)) {
     const stall = yield* stallOf(run.world, suspect, suspect.attempts[0]!);
-    if (stall !== undefined) return { stall, served };
+    if (stall !== undefined) return { stall };
   }
 
   const moments = suspects
@@ -88,15 +84,19 @@ export function* searchCopies(run: Run, suspects: readonly Suspect[]): Sliced<St
       (maxSteps) => rerun.advance(maxSteps, attempt.startNs) && rerun.world.nextEventAt <= attempt.startNs,
     );
     const stall = yield* stallOf(rerun.world, suspect, attempt);
-    if (stall !== undefined) return { stall, served };
+    if (stall !== undefined) return { stall };
   }
   return { ...searchHistory([...undecided]), served };
 }
 
 /** The client stays with the attempt's node, unless a redirect or one of its own retries takes it elsewhere. */
-export function operationToRepeat({ nodes }: World, { period }: Suspect, { client, f, key, value, node }: Attempt) {
-  return { client: client - nodes.length, f, key, value: value as Value, to: period.servesEveryKey ? node : undefined };
+export function insistenceOn({ nodes }: World, { period }: Suspect, attempt: Attempt, at: number): Insistence {
+  const { client, f, key, value, node } = attempt;
+  const to = period.servesEveryKey ? node : undefined;
+  return { at, ...paceOf(ATTEMPTS, period.withinNs), client: client - nodes.length, f, key, value: value as Value, to };
 }
+
+export const paceOf = (times: number, overNs: number) => ({ every: Math.ceil(overNs / times), times });
 
 /** Runs a copy of `start`, with its workload and its active faults, until one of the repeated operations completes. */
 export function* insist(start: World, suspect: Suspect, insistence: Insistence): Sliced<Recovery> {

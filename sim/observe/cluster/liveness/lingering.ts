@@ -9,26 +9,24 @@ import type { Run } from "../../../run/run.ts";
 import { formatDuration } from "../../../text/units.ts";
 import type { World } from "../../../world/world.ts";
 
-const backoffEndNs = ({ post }: World): number => post.transport?.resumesNs ?? 0;
-
-/** A fault that ended after `sinceNs` was harmless, or it would have started a later period. It postpones nothing. */
-function lastDelayEndNs({ lingering }: World, sinceNs: number): number {
+/** What delays a period for longest, of all that earlier faults have caused. */
+function longestDelay({ post, lingering, relaunchedNs }: World, sinceNs: number): { cause: string; untilNs: number } {
+  // A fault that ended after `sinceNs` was harmless, or it would have started a later period. It postpones nothing.
   const earlier = lingering.filter(({ faultEndNs }) => faultEndNs <= sinceNs);
-  return earlier.reduce((endNs, { untilNs }) => Math.max(endNs, untilNs), 0);
+  return [
+    { cause: "TCP backed off", untilNs: post.transport?.resumesNs ?? 0 },
+    ...earlier.map(({ untilNs }) => ({ cause: "a delayed message or sync was in progress", untilNs })),
+    { cause: "a process was starting", untilNs: relaunchedNs },
+  ].reduce((longest, delay) => (delay.untilNs > longest.untilNs ? delay : longest));
 }
 
 /** Until when the faults before a period delay anything in it. */
-export const lingersUntilNs = (world: World, sinceNs: number): number =>
-  Math.max(backoffEndNs(world), lastDelayEndNs(world, sinceNs), world.relaunchedNs);
+export const lingersUntilNs = (world: World, sinceNs: number): number => longestDelay(world, sinceNs).untilNs;
 
 /** By how much the faults before `sinceNs` extend a deadline, and why. Undefined if they do not. */
-export function lingeringOf({ world, faults }: Run, sinceNs: number): { addedNs: number; why: string } | undefined {
-  const delays = [
-    { cause: "TCP backed off", ns: backoffEndNs(world) - faults.lastChangeNs },
-    { cause: "a delayed message or sync was in progress", ns: lastDelayEndNs(world, sinceNs) - sinceNs },
-    { cause: "a process was starting", ns: world.relaunchedNs - sinceNs },
-  ];
-  const { cause, ns: addedNs } = delays.reduce((longest, delay) => (delay.ns > longest.ns ? delay : longest));
+export function lingeringOf(world: World, sinceNs: number): { addedNs: number; why: string } | undefined {
+  const { cause, untilNs } = longestDelay(world, sinceNs);
+  const addedNs = untilNs - sinceNs;
   if (addedNs <= 0) return undefined;
   return { addedNs, why: `${cause} for ${formatDuration(addedNs)} after the last fault, which extends the limit` };
 }
@@ -37,15 +35,18 @@ export function lingeringOf({ world, faults }: Run, sinceNs: number): { addedNs:
  * Runs `check` with the limit `withinNs`, which it counts from the last fault. If it fails, it runs again with a limit
  * that is longer by the time for which faults lingered. If the run ends before that deadline, a failure becomes unknown.
  */
-export function afterLingering(run: Run, withinNs: number, check: (withinNs: number) => Verdict): Verdict {
-  const { world, faults } = run;
+export function afterLingering(
+  { world, faults }: Run,
+  withinNs: number,
+  check: (withinNs: number) => Verdict,
+): Verdict {
   const verdict = check(withinNs);
-  const lingering = lingeringOf(run, faults.lastChangeNs);
+  const lingering = lingeringOf(world, faults.lastChangeNs);
   if (verdict.verdict !== "fail" || lingering === undefined) return verdict;
 
   const { addedNs, why } = lingering;
   const extended = check(withinNs + addedNs);
-  const hasDeadlinePassed = lingersUntilNs(world, faults.lastChangeNs) + withinNs <= world.now;
+  const hasDeadlinePassed = faults.lastChangeNs + addedNs + withinNs <= world.now;
   if (extended.verdict !== "fail" || hasDeadlinePassed) return { ...extended, detail: `${extended.detail} (${why})` };
   return { ...extended, failure: undefined, verdict: "unknown", detail: `${why} beyond the end of the run` };
 }

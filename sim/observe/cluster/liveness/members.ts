@@ -1,17 +1,15 @@
 /** Which nodes a protocol's guarantees count as members, whether or not they run. */
-import { withoutMachine } from "../../../platform/guard.ts";
+import type { Quorum } from "../../../protocol/observation/quorums.ts";
 import type { World } from "../../../world/world.ts";
 import { declaredQuorums } from "../cluster-view.ts";
-import { membersOf } from "../conditions/members.ts";
+import { declaredBy, membersOf } from "../conditions/members.ts";
 import { admitsNewcomers } from "../../../scenario/contract/members.ts";
-
-export type Quorums = ReturnType<typeof declaredQuorums>;
 
 export interface Membership {
   /** Endpoints. */
   readonly members: readonly number[];
-  /** Undefined if the protocol declares none, or no node runs. */
-  readonly quorums: Quorums | undefined;
+  /** Empty if the protocol declares none, or no node runs. */
+  readonly quorums: readonly Quorum[];
 }
 
 /**
@@ -20,7 +18,7 @@ export interface Membership {
  */
 export function membershipOf(world: World, hadCommand: boolean): Membership {
   const quorums = currentQuorums(world);
-  if (quorums !== undefined) {
+  if (quorums.length > 0) {
     const voters = new Set(quorums.flatMap((quorum) => quorum.voters));
     return { members: world.nodes.flatMap(({ id, index }) => (voters.has(id) ? index : [])), quorums };
   }
@@ -38,13 +36,13 @@ export function undeclaredNewcomers(world: World): string[] {
   const newcomers = nodes.slice(topology.founders.length).filter((node) => node.hasBeenThere && !node.isByzantine);
   if (newcomers.length === 0 || admitsNewcomers(protocol)) return [];
 
-  const voters = currentQuorums(world)?.flatMap((quorum) => quorum.voters) ?? [];
-  return newcomers.map(({ id }) => id).filter((id) => !voters.includes(id));
+  const { members } = membershipOf(world, false);
+  return newcomers.flatMap(({ id, index }) => (members.includes(index) ? [] : id));
 }
 
 /** The quorums as the running node with the highest term sees them. Among equals, a leader knows best. */
-function currentQuorums(world: World): Quorums | undefined {
-  if (world.protocol.quorums === undefined) return undefined;
+function currentQuorums(world: World): Quorum[] {
+  if (world.protocol.quorums === undefined) return [];
 
   let newest: { index: number; rank: number } | undefined;
   for (const node of world.nodes) {
@@ -53,12 +51,5 @@ function currentQuorums(world: World): Quorums | undefined {
     const rank = 2 * term + Number(role === "leader");
     if (newest === undefined || rank > newest.rank) newest = { index: node.index, rank };
   }
-  if (newest === undefined) return undefined;
-
-  try {
-    return withoutMachine(() => declaredQuorums(world, "", newest.index));
-  } catch {
-    // A variant may inherit the hook, and have another state.
-    return undefined;
-  }
+  return declaredBy(world, () => newest && declaredQuorums(world, "", newest.index));
 }

@@ -15,7 +15,6 @@ import type { Observer } from "../../../run/observer.ts";
 import type { Run } from "../../../run/run.ts";
 import type { Applicability } from "../../../scenario/outcome/expectations.ts";
 import { guaranteedChecksIn, maxDelayNs } from "../../../scenario/contract/guarantees.ts";
-import type { Expectation } from "../../../scenario/scenario.ts";
 import type { TraceEvent, TraceSink } from "../../../trace/event.ts";
 import { looksAtEnd } from "../../checks/rules/calm.ts";
 import { servedClients } from "./cluster-state.ts";
@@ -23,6 +22,7 @@ import { undeclaredNewcomers } from "./members.ts";
 import { Periods } from "./periods.ts";
 import { ProgressInPeriods } from "./progress.ts";
 import { delayLimitNs } from "./soundness.ts";
+import { deadlineIn } from "../../../scenario/outcome/deadlines.ts";
 
 type Guarantee = LiveMembers["guarantee"];
 
@@ -50,8 +50,23 @@ export function applicabilityAtEnd(run: Run, guarantee: Guarantee): Applicabilit
  * sound, which `onEnd` and the check `work` need: they examine all nodes.
  */
 export function impairmentsAtEnd(run: Run): readonly string[] {
+  const { world } = run;
   const { lasting } = run.faults;
-  return run.observer(observeLiveness)?.impairments(lasting) ?? lasting;
+  const periods = run.observer(observeLiveness)?.periodsOf("delivered");
+  if (periods === undefined) return lasting;
+
+  // A member that has left impairs the cluster only if the protocol needs it.
+  const period = periods.current!;
+  const { applicability, isComplete, core } = period;
+  if (applicability.type !== "applies") {
+    const hasMemberLeft = !isComplete && world.nodes.some(({ hasBeenThere, isThere }) => hasBeenThere && !isThere);
+    return hasMemberLeft ? [...lasting, "leave"] : lasting;
+  }
+  if (lasting.length === 0 || !isComplete) return lasting;
+
+  const areNodesRunning = world.present.every((node) => core.has(node));
+  const clients = servedClients(world, { ...period, toleratedUnreachable: 0 }, periods.limitNs);
+  return areNodesRunning && clients.size === world.clients.length ? [] : lasting;
 }
 
 class LivenessObserver implements Observer, TraceSink {
@@ -61,8 +76,7 @@ class LivenessObserver implements Observer, TraceSink {
   readonly progress: ProgressInPeriods | undefined;
   onSend: ((from: number, to: number, operation: number) => void) | undefined;
   readonly #run: Run;
-  readonly #byGuarantee = new Map<Guarantee, Periods>();
-  readonly #trackers: readonly Periods[];
+  readonly #trackers: Periods[] = [];
   #hasStarted = false;
   #hasEnded = false;
 
@@ -73,15 +87,17 @@ class LivenessObserver implements Observer, TraceSink {
     const guarantees = guaranteesOf(scenario);
     const track = (guarantee: Guarantee, deadlineNs?: number): Periods => {
       const periods = new Periods(run, guarantee, this.#limitNs(guarantee, deadlineNs));
-      this.#byGuarantee.set(guarantee, periods);
+      this.#trackers.push(periods);
       return periods;
     };
 
     // An expectation of `progress` always applies, but the state decides whether it covers every key.
     const progressNs = deadlineIn(expectationsOf(scenario), "progress");
-    const progressPeriods = progressNs === undefined ? undefined : track("progress", progressNs);
-    if (progressPeriods !== undefined && deadlineIn(guarantees, "progress") !== undefined) {
-      this.progress = new ProgressInPeriods(run, progressPeriods, progressNs!);
+    if (progressNs !== undefined) {
+      const periods = track("progress", progressNs);
+      if (deadlineIn(guarantees, "progress") !== undefined) {
+        this.progress = new ProgressInPeriods(run, periods, progressNs);
+      }
     }
 
     const convergedNs = deadlineIn(guarantees, "converged");
@@ -92,7 +108,6 @@ class LivenessObserver implements Observer, TraceSink {
     const checksWork = protocol.work !== undefined || protocol.unfinished !== undefined;
     if (checksDelivery || checksWork || looksAtEnd(protocol)) track("delivered");
 
-    this.#trackers = [...this.#byGuarantee.values()];
     this.sinks = this.#trackers.length === 0 ? [] : [this];
   }
 
@@ -102,7 +117,7 @@ class LivenessObserver implements Observer, TraceSink {
     const { onChange } = schedules;
     schedules.onChange = () => {
       onChange?.();
-      for (const periods of this.#trackers) periods.review();
+      this.#review();
     };
     post.onSend = (from, to, operation) => {
       for (const periods of this.#trackers) periods.onSend(from, to);
@@ -110,8 +125,7 @@ class LivenessObserver implements Observer, TraceSink {
       this.onSend?.(from, to, operation);
     };
 
-    for (const periods of this.#trackers) periods.review();
-    this.progress?.start();
+    this.#review();
     this.#hasStarted = true;
   }
 
@@ -142,34 +156,20 @@ class LivenessObserver implements Observer, TraceSink {
   periodsOf(guarantee: Guarantee): Periods | undefined {
     if (this.#run.isOver && !this.#hasEnded) {
       this.#hasEnded = true;
-      for (const periods of this.#trackers) periods.review();
+      this.#review();
     }
-    return this.#byGuarantee.get(guarantee);
-  }
-
-  impairments(lasting: readonly string[]): readonly string[] {
-    const { world } = this.#run;
-    const period = this.periodsOf("delivered")?.current;
-    if (period === undefined) return lasting;
-
-    // A member that has left impairs the cluster only if the protocol needs it.
-    const applies = period.applicability.type === "applies";
-    const hasMemberLeft =
-      !period.isComplete && world.nodes.some(({ hasBeenThere, isThere }) => hasBeenThere && !isThere);
-    if (hasMemberLeft && !applies) return [...lasting, "leave"];
-    if (lasting.length === 0) return [];
-
-    const isSound = applies && period.isComplete;
-    const areNodesRunning = world.present.every((node) => period.core.has(node));
-    const clients = servedClients(world, { ...period, toleratedUnreachable: 0 }, this.#limitNs("delivered"));
-    return isSound && areNodesRunning && clients.size === world.clients.length ? [] : lasting;
+    return this.#trackers.find((periods) => periods.guarantee === guarantee);
   }
 
   remarks(): Remark[] {
     const { scenario, world } = this.#run;
-    const hasGuarantee = this.progress !== undefined || this.#byGuarantee.has("converged");
+    const hasGuarantee = this.progress !== undefined || this.periodsOf("converged") !== undefined;
     const nodes = hasGuarantee ? undeclaredNewcomers(world) : [];
     return nodes.length === 0 ? [] : [remark("newcomer.undeclared", scenario.protocol.name, { nodes })];
+  }
+
+  #review(): void {
+    for (const periods of this.#trackers) periods.review();
   }
 
   /** A hunt's quick runs shorten a deadline. That must not make their links count as slow. */
@@ -179,9 +179,4 @@ class LivenessObserver implements Observer, TraceSink {
     const generalNs = delayLimitNs(guarantee, guaranteedNs, scenario.world.workload.timeout);
     return Math.min(generalNs, maxDelayNs(scenario, guarantee));
   }
-}
-
-export function deadlineIn(checks: readonly Expectation[], guarantee: Guarantee): number | undefined {
-  const check = checks.find(({ type }) => type === guarantee);
-  return check !== undefined && "within" in check ? check.within : undefined;
 }

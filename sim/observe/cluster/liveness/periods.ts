@@ -5,13 +5,14 @@
  * The state is read after each fault. What changes by itself, such as a backlog or the voters, is sampled when an
  * operation starts or ends.
  */
+import type { Change } from "../../../check/progress.ts";
 import { hasEffect } from "../../../faults/kinds.ts";
 import type { LiveMembers } from "../../../protocol.ts";
 import type { Run } from "../../../run/run.ts";
 import type { Applicability } from "../../../scenario/outcome/expectations.ts";
 import type { TraceEvent } from "../../../trace/event.ts";
 import type { World } from "../../../world/world.ts";
-import { clusterStateOf, servedClients, type ClusterState } from "./cluster-state.ts";
+import { clusterStateOf, degraded, servedClients, type ClusterState } from "./cluster-state.ts";
 import { isOverloaded, isThrottled, linkFlaw } from "./soundness.ts";
 
 /** The state shows all that these faults do. Any other starts a period when it begins and when it ends. */
@@ -24,11 +25,6 @@ const MEASURED: ReadonlySet<string> = new Set([
 const UNMEASURED: ReadonlySet<string> = new Set(["swizzle", "lostWrite", "misdirected"]);
 /** Reading the state takes time for each node, so a larger cluster is sampled less often. */
 const NODES_PER_SAMPLE = 10;
-
-/** The event that may have changed the state. Its kind is "observed" if the state changed by itself. */
-export interface Change extends Pick<TraceEvent, "id" | "time"> {
-  readonly kind: TraceEvent["kind"] | "observed";
-}
 
 export interface Period extends ClusterState {
   readonly sinceNs: number;
@@ -44,20 +40,20 @@ export interface Period extends ClusterState {
 }
 
 export class Periods {
-  /** Called when a period ends, with the change that starts the next. `untilNs` is the end of the earlier one. */
-  onNext: ((ended: Period, untilNs: number, change: Change) => void) | undefined;
+  /** Called when a period starts, with the change that starts it. `untilNs` is the end of the earlier one. */
+  onNext: ((next: Period, untilNs: number, change: Change) => void) | undefined;
   readonly #run: Run;
   readonly guarantee: LiveMembers["guarantee"];
   /** The longest sound delay. */
   readonly limitNs: number;
-  #current: Period | undefined;
-  /** Equal for equal states. */
-  #signature = "";
+  /** Undefined until the first `review`. */
+  current: Period | undefined;
+  /** Equal for equal states. Undefined after a change that the state does not show. */
+  #signature: string | undefined;
   #readNs = 0;
   #sampledNs = 0;
-  /** The first and the last change since the state was read. */
-  #changes: [first: Change, last: Change] | undefined;
-  #hasUnmeasuredChange = false;
+  /** The changes since the state was read. */
+  #changes: Change[] = [];
   #hadCommand = false;
   #hadDamage = false;
   /** The directions between nodes that have carried a message since the last fault, and the flawed ones by number. */
@@ -70,22 +66,12 @@ export class Periods {
     this.limitNs = limitNs;
   }
 
-  /** Undefined until the first `review`. */
-  get current(): Period | undefined {
-    return this.#current;
-  }
-
-  /** Whether `current` may be out of date. */
-  get hasChanges(): boolean {
-    return this.#changes !== undefined;
-  }
-
   onFault(event: TraceEvent): void {
     const { did, command } = Object(event.data);
     if (did === false) return;
     this.onChange(event);
     this.#usedLinks.clear();
-    this.#hasUnmeasuredChange ||= !MEASURED.has(event.name) || command !== undefined;
+    if (!MEASURED.has(event.name) || command !== undefined) this.#signature = undefined;
     this.#hadCommand ||= command !== undefined;
 
     const { config, schedules } = this.#run.world;
@@ -93,16 +79,17 @@ export class Periods {
     this.#hadDamage ||= losesDisk || hasEffect(event.name, "diskDamage", "byzantine");
   }
 
-  onChange({ id, time, kind }: Change): void {
-    const change = { id, time, kind };
-    this.#changes = [this.#changes?.[0] ?? change, change];
+  onChange({ time, kind }: Change): void {
+    this.#changes.push({ time, kind });
   }
 
   onSend(from: number, to: number): void {
     const { world } = this.#run;
     const size = world.nodes.length;
     const direction = from * size + to;
-    if (world.post.cards !== undefined) this.#watchThrottles([from, to]);
+    // A throttle becomes a flaw without an event, when its node's traffic first exceeds it.
+    const isNewlyThrottled = (node: number) => this.#isInCore(node) && isThrottled(world, node, this.limitNs);
+    if (world.post.cards !== undefined && [from, to].some(isNewlyThrottled)) this.#onFlaw();
     if (from >= size || to >= size || from === to || this.#usedLinks.has(direction)) return;
 
     this.#usedLinks.add(direction);
@@ -110,28 +97,24 @@ export class Periods {
     this.#flawedLinks.set(direction, [from, to]);
 
     // A link to a node outside the core changes nothing.
-    const core = this.#current?.core;
-    if (core?.has(from) === true && core.has(to)) this.#onFlaw();
+    if (this.#isInCore(from) && this.#isInCore(to)) this.#onFlaw();
   }
 
-  /** A throttle becomes a flaw without an event, when its node's traffic first exceeds it. */
-  #watchThrottles(endpoints: readonly number[]): void {
-    const isNewlyFlawed = (node: number): boolean =>
-      this.#current?.core.has(node) === true && isThrottled(this.#run.world, node, this.limitNs);
-    if (endpoints.some(isNewlyFlawed)) this.#onFlaw();
+  #isInCore(node: number): boolean {
+    return this.current?.core.has(node) === true;
   }
 
   /** Idle clients cause no sample, so the fault could end unseen, and its whole length would count against the protocol. */
   #onFlaw(): void {
     this.onChange(this.#now);
-    if (this.#current!.applicability.type === "applies") this.review();
+    if (this.current!.applicability.type === "applies") this.review();
   }
 
   /** Reviews the state if it may have changed. */
   sample(): void {
     const { world } = this.#run;
-    const period = this.#current;
-    if (period === undefined || this.hasChanges) return this.review();
+    const period = this.current!;
+    if (this.#changes.length > 0) return this.review();
     if (world.now - this.#sampledNs < this.limitNs) return;
     this.#sampledNs = world.now;
 
@@ -149,30 +132,28 @@ export class Periods {
       if (linkFlaw(world, from, to, this.limitNs) === undefined) this.#flawedLinks.delete(direction);
     }
 
-    const ended = this.#current;
-    const [first, last] = this.#changes ?? [this.#now, this.#now];
-    const period = this.#periodOf(world, ended === undefined ? 0 : last.time);
+    const ended = this.current;
+    const [first = this.#now] = this.#changes;
+    const last = this.#changes.at(-1) ?? first;
+    const period = this.#periodOf(world, last.time);
     const signature = this.#signatureOf(period);
-    const hasChanged = ended === undefined || this.#hasUnmeasuredChange || signature !== this.#signature;
+    const hasChanged = signature !== this.#signature;
 
     this.#signature = signature;
-    this.#changes = undefined;
-    this.#hasUnmeasuredChange = false;
+    this.#changes = [];
     this.#readNs = world.now;
     // The reason can change within a period, as when a node with a bad link crashes.
-    if (!hasChanged) return void Object.assign(ended, { applicability: period.applicability });
-    this.#current = period;
-    if (ended !== undefined) this.onNext?.(ended, first.time, last);
+    if (!hasChanged) return void Object.assign(ended!, { applicability: period.applicability });
+    this.current = period;
+    this.onNext?.(period, first.time, last);
   }
 
   get #now(): Change {
-    const { events, now } = this.#run.world;
-    return { id: events - 1, time: now, kind: "observed" };
+    return { time: this.#run.world.now, kind: "observed" };
   }
 
   #periodOf(world: World, sinceNs: number): Period {
-    const limitNs = this.limitNs;
-    const guarantee = this.guarantee;
+    const { limitNs, guarantee } = this;
     const flawedLinks = [...this.#flawedLinks.values()];
     const state = clusterStateOf(world, { guarantee, limitNs, flawedLinks, hadCommand: this.#hadCommand });
 
@@ -192,10 +173,10 @@ export class Periods {
     lacksClients: boolean,
   ): Applicability {
     if (applicability.type === "excused") return applicability;
-    if (lacksClients) return { type: "excused", kind: "degraded", because: "no client had sound links to the cluster" };
+    if (lacksClients) return degraded("no client had sound links to the cluster");
 
     const active = this.#run.faults.lasting.find((kind) => UNMEASURED.has(kind));
-    if (active !== undefined) return { type: "excused", kind: "degraded", because: `a fault is active: ${active}` };
+    if (active !== undefined) return degraded(`a fault is active: ${active}`);
     if (!mayHideLoss || isComplete) return applicability;
     return { type: "excused", kind: "tolerance", because: "a member is missing after a command or a damaged disk" };
   }

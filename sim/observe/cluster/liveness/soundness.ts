@@ -24,19 +24,19 @@ export function delayLimitNs(guarantee: string, deadlineNs: number | undefined, 
   return guarantee === "progress" ? Math.min(byDeadlineNs, timeoutNs / DELAYS_PER_TIMEOUT) : byDeadlineNs;
 }
 
-export const isOpen = ({ network, clogs }: World, from: number, to: number): boolean =>
-  network.canDeliver(from, to) && !clogs.isClogged({ from, to });
-
 /** As a clause. Undefined if this direction is sound. */
 export function linkFlaw(world: World, from: number, to: number, limitNs: number): string | undefined {
   const flaw = (what: string): string => `the link from ${world.nameOf(from)} to ${world.nameOf(to)} ${what}`;
-  if (!isOpen(world, from, to)) return flaw("is blocked");
+  if (!world.isOpen(from, to)) return flaw("is blocked");
   if (world.clogs.isFiltered({ from, to })) return flaw("holds messages back");
 
   const { loss, delayNs } = world.network.qualityOf(from, to);
   if (loss > MAX_LOSS) return flaw(`loses more than ${100 * MAX_LOSS}% of its messages`);
   return delayNs > limitNs ? flaw(`takes more than ${limitText(limitNs)}`) : undefined;
 }
+
+export const isSoundBothWays = (world: World, a: number, b: number, limitNs: number): boolean =>
+  !linkFlaw(world, a, b, limitNs) && !linkFlaw(world, b, a, limitNs);
 
 /** As a clause. Undefined if the node is sound. */
 export function nodeFlaw(world: World, node: number, limitNs: number): string | undefined {

@@ -10,6 +10,7 @@ import { levelsIn } from "../../../scenario/contract/setup.ts";
 import { staysLiveIn } from "../../../scenario/contract/sufficiency.ts";
 import type { World } from "../../../world/world.ts";
 import type { Membership } from "./members.ts";
+import { quorumSize } from "../../../protocol/observation/quorums.ts";
 
 export class Sufficiency {
   /** The members' names, and the options. */
@@ -34,10 +35,9 @@ export class Sufficiency {
     if (staysLive === false) return false;
     if (members.length === nodes.length) return true;
 
-    if (quorums !== undefined) {
-      return quorums.every(({ voters, size = Math.floor(voters.length / 2) + 1 }) => {
-        return voters.filter((voter) => available.includes(voter)).length >= size;
-      });
+    if (quorums.length > 0) {
+      const isAvailable = (voter: string): boolean => available.includes(voter);
+      return quorums.every((quorum) => quorum.voters.filter(isAvailable).length >= quorumSize(quorum));
     }
     if (staysLive === true) return true;
 
