@@ -77,6 +77,38 @@ test("a violation that only time causes is found before the handler that ends it
   expect(violationsOf(isShort, []).map(({ atNs }) => atNs)).toEqual([ms(1_001) - 1]);
 });
 
+test("time alone does not evaluate a predicate again for a node whose result does not depend on it", () => {
+  const evaluated: string[] = [];
+  const counted = defineInvariant<Turn>("counted", (state, { node, clockOf }) => {
+    evaluated.push(node);
+    return state.until === 0 || clockOf(state) >= 0;
+  });
+  const ticking = {
+    ...turns,
+    onStart: (_: Turn, ctx: any) => ctx.self === "n1" && ctx.setTimer("begin", ms(10)),
+    onTimer: {
+      begin(state: Turn, ctx: any) {
+        state.until = 1;
+        ctx.setTimer("begin", ms(10));
+      },
+    },
+  };
+  run({ version: 2, protocol: ticking, nodes: 2, duration: "5s" } as never, { invariants: [counted] });
+
+  // n1 has 500 handlers, and n2 only boots.
+  expect(evaluated.filter((node) => node === "n1").length).toBeGreaterThan(500);
+  expect(evaluated.filter((node) => node === "n2").length).toBeLessThan(20);
+});
+
+test("a node's predicate reads the time again after another node has changed", () => {
+  // n2's result first depends on the time when n1's turn begins, at 1 ms.
+  const early = defineInvariant<Turn>("early", (node, { up, clockOf }) => {
+    if (node.until > 0) return clockOf(node) >= 0;
+    return up.every((other) => other.until === 0) || clockOf(node) < ms(500);
+  });
+  expect(violationsOf(early, []).map(({ atNs, nodes }) => [atNs, nodes])).toEqual([[ms(1_001) - 1, ["n2"]]]);
+});
+
 test("an invariant with hooks reads the time through its view", () => {
   const early: Invariant<Turn> = {
     name: "early",
