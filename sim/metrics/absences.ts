@@ -34,10 +34,4 @@ export class Absences {
     const since = this.#since.get(node) ?? 0;
     return since === IS_THERE ? undefined : now - since;
   }
-
-  copy(): Absences {
-    const copy = new Absences(this.#names, this.#clients);
-    copy.#since = new Map(this.#since);
-    return copy;
-  }
 }

@@ -9,11 +9,10 @@ import { isAnswer } from "./operations.ts";
 export class Answers {
   readonly #refusals: { readonly [reason: string]: unknown } | undefined;
   /** The operations that a node has aborted after a timeout. Their clients may not know yet. */
-  readonly #timedOut: Set<number>;
+  readonly #timedOut = new Set<number>();
 
-  constructor(refusals: { readonly [reason: string]: unknown } | undefined, original?: Answers) {
+  constructor(refusals: { readonly [reason: string]: unknown } | undefined) {
     this.#refusals = refusals;
-    this.#timedOut = new Set(original && original.#timedOut);
   }
 
   /** Call it for every `emit` event. It ignores any other. */

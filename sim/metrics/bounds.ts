@@ -2,7 +2,7 @@
  * Lower bounds: the values of things that had not finished when they were measured. An operation that is still pending
  * after 3 s has a latency of at least 3 s, and a statistic that depends on it is a lower bound too.
  */
-import { Histogram, type HistogramJson } from "./histogram.ts";
+import { Histogram } from "./histogram.ts";
 import { rankOf } from "./percentiles.ts";
 
 /** By metric whose value is only a lower bound: the reason, as a clause. */
@@ -28,11 +28,6 @@ const PER_MILLE = { p50: 500, p95: 950, p99: 990, p999: 999 } as const;
 
 export type Statistic = keyof typeof PER_MILLE | "max" | "mean";
 
-export interface SampleJson {
-  readonly finished: HistogramJson;
-  readonly unfinished: HistogramJson;
-}
-
 /** Measurements of one quantity. The unfinished ones are lower bounds, and rank after all that finished. */
 export class Sample {
   readonly finished: Histogram;
@@ -41,10 +36,6 @@ export class Sample {
   constructor(finished = new Histogram(), unfinished = new Histogram()) {
     this.finished = finished;
     this.unfinished = unfinished;
-  }
-
-  static from({ finished, unfinished }: SampleJson): Sample {
-    return new Sample(Histogram.from(finished), Histogram.from(unfinished));
   }
 
   get count(): number {
@@ -88,18 +79,5 @@ export class Sample {
     const ranked = isLowerBound ? this.finished.copy() : this.finished;
     if (isLowerBound) ranked.merge(this.unfinished);
     return { value: ranked.atRanks([rank])[0]!, isLowerBound };
-  }
-
-  merge(other: Sample): void {
-    this.finished.merge(other.finished);
-    this.unfinished.merge(other.unfinished);
-  }
-
-  copy(): Sample {
-    return new Sample(this.finished.copy(), this.unfinished.copy());
-  }
-
-  toJSON(): SampleJson {
-    return { finished: this.finished.toJSON(), unfinished: this.unfinished.toJSON() };
   }
 }

@@ -393,21 +393,6 @@ export class ClientMetrics {
     if (!mayExceedLimit) return undefined;
     return `it may be up to ${formatDuration(worstNs)}, because a total hides which updates it lacks`;
   }
-
-  copy(): ClientMetrics {
-    const copy = new ClientMetrics(this.#config, this.record.copy());
-    copy.delayNs = this.delayNs;
-    copy.hung = this.hung;
-    copy.pending = { ...this.pending };
-    copy.#interrupted = this.#interrupted;
-    copy.#nowNs = this.#nowNs;
-    copy.#updates = this.#updates.copy();
-    copy.#hungOperations = this.#hungOperations.copy();
-    copy.#lateResponses = { ...this.#lateResponses };
-    copy.#hasFailures = this.#hasFailures;
-    copy.#leadInNs = this.#leadInNs;
-    return copy;
-  }
 }
 
 function interruptionOf({ name, node: client, time: endNs }: TraceEvent, invocation: Invocation): Interrupted {

@@ -44,8 +44,4 @@ export class Cluster {
     values["nodes.crashes"] = this.crashes;
     values["snapshots.installed"] = this.snapshots;
   }
-
-  copy(): Cluster {
-    return Object.assign(new Cluster(), this);
-  }
 }

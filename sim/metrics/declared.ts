@@ -432,23 +432,6 @@ export class Declared {
     }
     return gauges;
   }
-
-  copy(): Declared {
-    const copy = new Declared(this.#metrics, this.#bucketNs * BUCKETS, this.#nodes);
-    copy.#endpointNames = this.#endpointNames;
-    copy.presence = this.presence.copy();
-    this.unsynced.copyTo(copy.unsynced);
-    copy.#absences = this.#absences.copy();
-
-    for (const [name, figure] of this.#figures) copy.#figures.set(name, figure.copy());
-    for (const [name, intervals] of this.#intervals) copy.#intervals.set(name, intervals.copy());
-    for (const [observer, memory] of this.#observerMemories) {
-      copy.#observerMemories.set(observer, structuredClone(memory));
-    }
-    for (const [derived, source] of this.#derivedFrom) copy.#derivedFrom.set(derived, source);
-    for (const [text, event] of this.#observerErrors) copy.#observerErrors.set(text, event);
-    return copy;
-  }
 }
 
 /** Whether two metrics' `by` lists name the same field for each of these label values. */

@@ -32,8 +32,4 @@ export class Disks {
     values["disk.damaged"] = this.damaged;
     values["disk.found"] = this.found;
   }
-
-  copy(): Disks {
-    return Object.assign(new Disks(), this);
-  }
 }

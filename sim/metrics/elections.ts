@@ -116,11 +116,6 @@ export class Elections {
     this.absences.pop();
     return fromNs;
   }
-
-  copy(): Elections {
-    const nodes = { candidates: new Set(this.candidates), calls: new Map(this.calls) };
-    return Object.assign(new Elections(), this, nodes, { times: this.times.copy(), absences: [...this.absences] });
-  }
 }
 
 /** How long each group that has no leader has been without one. */

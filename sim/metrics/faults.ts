@@ -169,15 +169,6 @@ export class FaultCosts {
       values[`faults.${name}.max`] = times.length === 0 ? null : times.reduce((most, ns) => Math.max(most, ns), 0);
     }
   }
-
-  copy(): FaultCosts {
-    const copy = new FaultCosts(this.#names);
-    copy.#open = new Map([...this.#open].map(([fault, struck]) => [fault, { ...struck }]));
-    copy.#settled = new Map(this.#settled);
-    copy.#lurking = new Map(this.#lurking);
-    copy.#watch();
-    return copy;
-  }
 }
 
 /** `isOpen`: its last outage has not ended, so the times are lower bounds. */

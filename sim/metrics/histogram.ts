@@ -119,19 +119,6 @@ export class Histogram {
     return this.#values === undefined ? { ...all, buckets: this.#bucketed().list() } : { ...all, values: [...this.#values.slice(0, this.count)] };
   }
 
-  static from({ count, sum, min, max, values, buckets = [] }: HistogramJson): Histogram {
-    const histogram = new Histogram();
-    for (const value of values ?? []) histogram.add(value);
-    if (values !== undefined) return histogram;
-    const filled = histogram.#bucketed();
-    for (const [from, held] of buckets) filled.add(from, held);
-    histogram.#sum = sum;
-    histogram.#min = min;
-    histogram.#max = max;
-    histogram.count = count;
-    return histogram;
-  }
-
   #keep(value: number): void {
     let values = this.#values as Float64Array;
     if (this.count === values.length) {

@@ -84,15 +84,6 @@ export class HungOperations {
     return waiting.filter(({ name, lateNs }) => lateNs > limits.get(name)!);
   }
 
-  copy(): HungOperations {
-    const copy = new HungOperations();
-    copy.#latencies = new Map(Array.from(this.#latencies, ([name, latencies]) => [name, latencies.copy()]));
-    copy.#slowestBeforeFaults = this.#slowestBeforeFaults;
-    copy.#slowestSoFar = new Map(this.#slowestSoFar);
-    copy.#interrupted = this.#interrupted.slice();
-    return copy;
-  }
-
   /**
    * Whether many operations have waited unusually long. That is how a growing queue looks: none has waited much longer
    * than the last one served, so the usual limit would miss them.

@@ -28,10 +28,4 @@ export class Inbox {
     values["inbox.p99"] = this.#lengths.percentile(990);
     values["inbox.max"] = this.#lengths.max;
   }
-
-  copy(): Inbox {
-    const copy = new Inbox();
-    copy.#lengths = this.#lengths.copy();
-    return copy;
-  }
 }

@@ -339,35 +339,6 @@ export class Metrics implements TraceSink {
     return this.#clients.figuresOf(name)?.momentOf(splitSlice(name).metric) ?? this.#declared.momentOf(name);
   }
 
-  /** As it is now, independent of what comes. */
-  copy(): Metrics {
-    const copy = new Metrics(this.#config);
-    copy.#nowNs = this.#nowNs;
-    copy.#lastOperationNs = this.#lastOperationNs;
-    copy.#events = this.#events;
-    copy.#lastLook = this.#lastLook;
-    copy.#operations = this.#operations.copy();
-    copy.answers = new Answers(this.#config.refusals, this.answers);
-    copy.#pending = new PassingMap(this.#pending);
-    copy.#clients = this.#clients.copy();
-    copy.#meter = this.#meter.copy();
-    copy.#outages = this.#outages.copy();
-    copy.#messages = this.#messages.copy();
-    copy.#traffic = this.#traffic.copy();
-    copy.#disks = this.#disks.copy();
-    copy.#inbox = this.#inbox.copy();
-    copy.#links = this.#links.copy();
-    copy.#elections = this.#elections.copy();
-    copy.#parts = this.#parts?.copy();
-    copy.#cluster = this.#cluster.copy();
-    copy.#faults = this.#faults.copy();
-    copy.#declared = this.#declared.copy();
-    copy.#declared.faults = copy.#clients.record.faults;
-    copy.#extra = new Map(this.#extra);
-    copy.#extraBounds = { ...this.#extraBounds };
-    return copy;
-  }
-
   #send(event: TraceEvent): void {
     this.#traffic.send(event);
     this.#faults.observe(event);

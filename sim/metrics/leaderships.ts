@@ -229,14 +229,4 @@ export class Leaderships {
     const elections = this.#elections.get(part);
     return elections === undefined ? [] : [elections];
   }
-
-  copy(): Leaderships {
-    const copy = new Leaderships(this.#nodeCount, this.#partNodes);
-    copy.view = this.view;
-    copy.#stoppedNodes = new Set(this.#stoppedNodes);
-    copy.#degradedParts = new Set(this.#degradedParts);
-    copy.#hasCandidates = this.#hasCandidates;
-    for (const [part, elections] of this.#elections) copy.#elections.set(part, elections.copy());
-    return copy;
-  }
 }

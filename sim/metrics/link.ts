@@ -38,11 +38,4 @@ export class LinkQueues {
     values["link.wait.p99"] = this.#waits.percentile(990);
     values["link.wait.max"] = this.#waits.max;
   }
-
-  copy(): LinkQueues {
-    const copy = new LinkQueues();
-    copy.#lengths = this.#lengths.copy();
-    copy.#waits = this.#waits.copy();
-    return copy;
-  }
 }

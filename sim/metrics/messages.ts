@@ -65,12 +65,4 @@ export class Messages {
     values["bytes.sent"] = this.bytes;
     values["bytes.perOperation"] = ratio(used.bytesSent, used.completed);
   }
-
-  copy(): Messages {
-    const copy = Object.assign(new Messages(), this);
-    copy.#shed = this.#shed;
-    copy.#dropped = { ...this.#dropped };
-    copy.#droppedInAll = this.#droppedInAll;
-    return copy;
-  }
 }

@@ -149,8 +149,4 @@ export class Operations {
     values["operations.redirects"] = this.redirects;
     values["operations.hedges"] = this.hedges;
   }
-
-  copy(): Operations {
-    return Object.assign(new Operations(), this, { tallies: structuredClone(this.tallies) });
-  }
 }

@@ -65,10 +65,4 @@ export class PartMetrics {
       for (const name in { ...perPart, ...partValues }) values[`${part}.${name}`] = partValues[name] ?? null;
     }
   }
-
-  copy(): PartMetrics {
-    const copy = new PartMetrics(this.#nodes, {});
-    for (const [part, counts] of this.#parts) copy.#parts.set(part, { ...counts });
-    return copy;
-  }
 }

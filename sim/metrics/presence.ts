@@ -47,11 +47,4 @@ export class Presence {
   since(timeNs: number): number[] {
     return [...this.#names.keys()].filter((node) => this.#joinedNs[node]! <= timeNs && this.#leftNs[node] === Infinity);
   }
-
-  copy(): Presence {
-    const copy = new Presence(this.#names, this.count);
-    copy.#joinedNs = this.#joinedNs.slice();
-    copy.#leftNs = this.#leftNs.slice();
-    return copy;
-  }
 }

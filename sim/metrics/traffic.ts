@@ -23,7 +23,6 @@ export class Traffic {
   crossZone = 0;
   crossRegion = 0;
   readonly #zones: readonly string[];
-  readonly #regions: readonly string[] | undefined;
   /** By sender and receiver: which border lies between them. Empty where nobody stands in a zone. */
   readonly #borders: Uint8Array;
 
@@ -31,7 +30,6 @@ export class Traffic {
   constructor(zones: readonly string[], regions?: readonly string[]) {
     const isUsed = zones.some((zone) => zone !== "");
     this.#zones = zones;
-    this.#regions = regions;
     const bordersFrom = (from: string): number[] => zones.map((to) => borderOf(from, to, regions));
     this.#borders = Uint8Array.from(isUsed ? zones.flatMap(bordersFrom) : []);
   }
@@ -53,10 +51,6 @@ export class Traffic {
     values["bytes.crossZone.perOperation"] = isMeasured ? ratio(used.crossZone, used.completed) : null;
     values["bytes.crossRegion"] = isMeasured ? this.crossRegion : null;
     values["bytes.crossRegion.perOperation"] = isMeasured ? ratio(used.crossRegion, used.completed) : null;
-  }
-
-  copy(): Traffic {
-    return Object.assign(new Traffic(this.#zones, this.#regions), this);
   }
 }
 

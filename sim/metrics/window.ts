@@ -58,14 +58,6 @@ export class UsageMeter {
     for (const name of Object.keys(NOTHING) as (keyof Usage)[]) used[name] -= first[name];
     return used;
   }
-
-  copy(): UsageMeter {
-    const copy = new UsageMeter({ fromNs: this.#fromNs, untilNs: this.#untilNs });
-    copy.nextNs = this.nextNs;
-    copy.#first = this.#first;
-    copy.#last = this.#last;
-    return copy;
-  }
 }
 
 /** The overlap of two spans, which has no length if they do not meet. */

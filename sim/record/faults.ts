@@ -202,15 +202,6 @@ export class FaultSpans implements TraceSink {
     if (this.lastEndNs === nowNs) return this.all.filter(({ untilNs }) => untilNs >= nowNs);
     return [...this.#open.values()];
   }
-
-  /** An independent copy, which can take further events. */
-  copy(): FaultSpans {
-    const copy = Object.assign(new FaultSpans(this.#isClockJump), this);
-    // oxlint-disable-next-line id-denylist
-    copy.all = this.all.map((span) => ({ ...span }));
-    for (const [id, { index }] of this.#open) copy.#open.set(id, copy.all[index]!);
-    return copy;
-  }
 }
 
 /** For the events of a trace, whose stored result shows which jumps of a clock had no `for`. */

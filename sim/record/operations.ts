@@ -212,12 +212,6 @@ export class FateLog {
     const endRow = countBelow(this.startsNs, untilNs);
     return Array.from({ length: Math.max(0, endRow - firstRow) }, (_, offset) => firstRow + offset);
   }
-
-  copy(): FateLog {
-    const copy = Object.assign(new FateLog(), structuredClone({ ...this }));
-    copy.#pending = new PassingMap(this.#pending);
-    return copy;
-  }
 }
 
 function endingOf({ kind, reason }: TraceEvent, isAnswer: boolean): Ending {

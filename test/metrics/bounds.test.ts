@@ -28,7 +28,7 @@ test("a percentile is a lower bound exactly if longer waits would change it", ()
       for (let count = 0; count < timeouts; count += 1) sample.unfinished.add(100);
       const all = [...finished.toSorted((a, b) => a - b), ...Array<number>(timeouts).fill(100)];
       const value = all[Math.ceil(all.length / 2) - 1];
-      expect(Sample.from(sample.toJSON()).statistic("p50")).toEqual({ value, isLowerBound: value === 100 });
+      expect(sample.statistic("p50")).toEqual({ value, isLowerBound: value === 100 });
     }),
   );
 });

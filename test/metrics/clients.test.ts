@@ -35,9 +35,6 @@ test("a client whose operations time out one after another waits once, though an
 
 test("what is pending at the end counts, and where nobody asked nothing is known", () => {
   const metrics = fold([0, "invoke", 1, 0], [5, "ok", 1, 0], [20, "invoke", 1, 1], [90, "end", -1, -1]);
-  expect([metrics.values()["unavailable.worstClient"], metrics.copy().values()["unavailable.worstClient"]]).toEqual([
-    70 * MS,
-    70 * MS,
-  ]);
+  expect(metrics.values()["unavailable.worstClient"]).toBe(70 * MS);
   expect(fold().values()["unavailable.worstClient"]).toBeNull();
 });

@@ -118,13 +118,3 @@ describe("an outage", () => {
     expect(fold(...slow, ...operation(99, 6 * S, 8 * S, "ok")).values()["unavailable.total"]).toBe(2 * S);
   });
 });
-
-test("a copy of the fold goes its own way with faults and outages under way", () => {
-  const before = byTime([...steady(4 * S, 5 * S, 0), begin(0, 5 * S), { ...operation(900, 5 * S, 9 * S, "ok")[0] }]);
-  const metrics = new Metrics(config);
-  for (const event of before) metrics.event(event);
-  const copy = metrics.copy();
-  for (const event of byTime([operation(900, 5 * S, 9 * S, "ok")[1] as Partial<TraceEvent>])) copy.event(event);
-  expect(copy.faultCost(0)).toEqual({ detectionNs: null, unavailableNs: 4 * S, recoveryNs: 4 * S });
-  expect(metrics.faultCost(0)).toEqual({ detectionNs: null, unavailableNs: 0, recoveryNs: 0 });
-});

@@ -102,20 +102,6 @@ describe("histograms together", () => {
     );
   });
 
-  test("property: what is written as JSON is read back the same, and goes on as the original does", () => {
-    fc.assert(
-      fc.property(either, fc.nat(), (values, next) => {
-        const original = of(values);
-        const read = Histogram.from(JSON.parse(JSON.stringify(original)) as ReturnType<Histogram["toJSON"]>);
-        expect(read.toJSON()).toEqual(original.toJSON());
-        original.add(next);
-        read.add(next);
-        expect(read.percentiles(...shares)).toEqual(original.percentiles(...shares));
-      }),
-      { numRuns: cases(12) },
-    );
-  });
-
   test("property: a copy goes its own way", () => {
     fc.assert(
       fc.property(either, fc.nat(), (values, next) => {

@@ -336,20 +336,3 @@ describe("the registry", () => {
     expect(() => fold.set("convergence", 1)).toThrow(RangeError);
   });
 });
-
-test("property: a copy goes its own way, and a fold from its copy equals a fold of everything", () => {
-  const end = fc.constantFrom("ok" as const, "info" as const, "fail" as const);
-  const operations = fc.array(fc.tuple(fc.nat(60), fc.integer({ min: 1, max: 30 }), end, fc.constantFrom("read", "write")), { maxLength: 20 });
-  fc.assert(
-    fc.property(operations, fc.nat(40), (drawn, cut) => {
-      const events = byTime(drawn.flatMap(([from, took, kind, name], n) => operation(n, from, from + took, kind, { name })));
-      const original = new Metrics(config);
-      for (const event of events.slice(0, cut)) original.event(event);
-      const before = original.values();
-      const copy = original.copy();
-      for (const event of events.slice(cut)) copy.event(event);
-      expect(original.values()).toEqual(before);
-      expect(copy.values()).toEqual(measured(events));
-    }),
-  );
-});

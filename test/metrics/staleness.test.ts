@@ -156,13 +156,3 @@ function bruteForce(all: readonly TraceEvent[]): { versions: number | null; time
   });
   return { versions: Math.max(...each.map(({ versions }) => versions)), time: Math.max(...each.map(({ time }) => time)) };
 }
-
-test("a copy of the fold remembers the writes, and goes its own way", () => {
-  const all = events([{ f: "write", value: 1, from: 0, until: 10 }, { f: "write", value: 2, from: 20, until: 30 }, { f: "read", value: 1, from: 100, until: 110 }]);
-  const fold = new Metrics(config);
-  for (const event of all.slice(0, 3)) fold.event(event);
-  const copy = fold.copy();
-  for (const event of all.slice(3)) copy.event(event);
-  expect(copy.values()["staleness.time.max"]).toBe(70);
-  expect(fold.values()["staleness.time.max"]).toBeNull();
-});

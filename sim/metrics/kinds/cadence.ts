@@ -54,11 +54,4 @@ export class Cadence {
     const usualIntervalNs = this.isPeriodic ? median! : Math.min(p90 ?? 0, 4 * (median ?? 0));
     return Math.max(MIN_GAP_NS, MISSED_SAMPLES * usualIntervalNs);
   }
-
-  copy(): Cadence {
-    const copy = Object.assign(new Cadence(), this);
-    copy.#value = this.#value;
-    copy.#intervals = this.#intervals.copy();
-    return copy;
-  }
 }

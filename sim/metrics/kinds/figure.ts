@@ -47,15 +47,6 @@ export class Figure {
   seriesCount = 0;
   isTruncated = false;
 
-  copy(): Figure {
-    const reached = new Map(
-      [...this.reached].map(([what, spread]) => [what, { ...spread, nodes: new Set(spread.nodes) }]),
-    );
-    const series = new Map([...this.series].map(([label, figure]) => [label, figure.copy()]));
-    const copies = { values: this.values.copy(), course: this.course.slice(), cadence: this.cadence.copy() };
-    return Object.assign(new Figure(), this, copies, { reached, series, latest: new Map(this.latest) });
-  }
-
   /** Every series below it, with its label values. */
   below(values: readonly string[] = []): [values: readonly string[], figure: Figure][] {
     return [...this.series]

@@ -44,12 +44,6 @@ export class StartedIntervals {
     return start && event.time - start.time;
   }
 
-  copy(): StartedIntervals {
-    const copy = new StartedIntervals(this.#metric);
-    copy.#starts = new Map(this.#starts);
-    return copy;
-  }
-
   #keyOf(event: Emitted): string {
     const { by = [], key } = this.#metric;
     // Otherwise one node's progress would end the wait of another that is stuck.

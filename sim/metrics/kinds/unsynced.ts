@@ -46,8 +46,4 @@ export class UnsyncedEvents {
     const later = held.findIndex((event) => event.cause > cause);
     return held.splice(0, later < 0 ? held.length : later);
   }
-
-  copyTo(copy: UnsyncedEvents): void {
-    for (const [node, held] of this.#held) copy.#held.set(node, [...held]);
-  }
 }

@@ -77,16 +77,6 @@ export class LongestWaits {
     return clients.reduce((worst, [, clock]) => Math.max(worst, clock.longestWithWarmupNs(nowNs)), 0);
   }
 
-  copy(): LongestWaits {
-    const copy = new LongestWaits();
-    copy.invoked = this.invoked;
-    copy.#overall = this.#overall.copy();
-    copy.#clocks = new Map(Array.from(this.#clocks, ([key, clock]) => [key, clock.copy()]));
-    copy.#timedOut = new Set(this.#timedOut);
-    copy.#blocked = new Set(this.#blocked);
-    return copy;
-  }
-
   #clock(key: "reads" | "writes" | number): OutageClock {
     let clock = this.#clocks.get(key);
     if (clock !== undefined) return clock;

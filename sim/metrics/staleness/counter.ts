@@ -90,15 +90,6 @@ export class CounterHistory implements KeyHistory {
     }
     return { ...lag, mostNs: read.timeNs - oldestNs };
   }
-
-  copy(): CounterHistory {
-    const copy = new CounterHistory();
-    copy.#up = structuredClone(this.#up);
-    copy.#down = structuredClone(this.#down);
-    copy.#byNode = structuredClone(this.#byNode);
-    copy.#freshNs = new Map(this.#freshNs);
-    return copy;
-  }
 }
 
 /**

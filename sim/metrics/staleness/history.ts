@@ -24,7 +24,6 @@ export interface KeyHistory {
   end(update: unknown, event: TraceEvent, invocation: Invocation, node: number): void;
   /** Undefined if no updates explain the result. `node` replied, or is -1. */
   lagOf(result: unknown, read: Invocation, node: number): Lag | undefined;
-  copy(): KeyHistory;
 }
 
 const LONGEST_KEPT = 16;

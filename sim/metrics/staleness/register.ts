@@ -64,17 +64,6 @@ export class RegisterHistory implements KeyHistory {
     return versions === 0 ? FRESH : { versions, ns: read.timeNs - this.#times[first]!, missedAck: this.#events[first] };
   }
 
-  copy(): RegisterHistory {
-    const copy = new RegisterHistory();
-    copy.#values = this.#values.slice();
-    copy.#events = this.#events.slice();
-    copy.#times = this.#times.slice();
-    copy.#older = this.#older.slice();
-    copy.#overlap = this.#overlap;
-    copy.#open = this.#open && new Map(this.#open);
-    return copy;
-  }
-
   /** The position of the last acknowledged write of a value, or -1 if there is none. */
   #positionOf(value: unknown): number {
     const values = this.#values;

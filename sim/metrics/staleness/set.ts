@@ -73,14 +73,6 @@ export class SetHistory implements KeyHistory {
     if (readBeganFirst) return FRESH;
     return { versions: 1, ns: read.timeNs - firstRemove.time, missedAck: firstRemove.id };
   }
-
-  copy(): SetHistory {
-    const copy = new SetHistory();
-    for (const [element, register] of this.#registers) copy.#registers.set(element, register.copy());
-    copy.#expected = new Set(this.#expected);
-    copy.firstRemoves = new Map(this.firstRemoves);
-    return copy;
-  }
 }
 
 /**
@@ -146,16 +138,6 @@ export class AddWinsHistory implements KeyHistory {
 
     this.#lastReturned.set(node, returned);
     return this.#set.lagOfElements(returned, read, this.#mayHaveWon);
-  }
-
-  copy(): AddWinsHistory {
-    const copy = new AddWinsHistory();
-    copy.mayHideStaleRead = this.mayHideStaleRead;
-    copy.#set = this.#set.copy();
-    copy.#lastAdders = new Map(this.#lastAdders);
-    copy.#lastReturned = new Map(this.#lastReturned);
-    copy.#mayHaveWon = new Map(this.#mayHaveWon);
-    return copy;
   }
 }
 

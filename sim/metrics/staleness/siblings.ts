@@ -129,14 +129,4 @@ export class SiblingHistory implements KeyHistory {
     }
     return lag;
   }
-
-  copy(): SiblingHistory {
-    const copy = new SiblingHistory();
-    copy.#updates = this.#updates.map((update) => ({ ...update }));
-    copy.#values = new Set(this.#values);
-    copy.#latest = new Set(this.#latest);
-    copy.#openDeletes = new Set(this.#openDeletes);
-    copy.#hasPlainWrite = this.#hasPlainWrite;
-    return copy;
-  }
 }

@@ -128,12 +128,4 @@ export class Updates {
     }
     return this.#config.repeatsValues ? "values repeat, so a stale read can look like a newer one" : undefined;
   }
-
-  copy(): Updates {
-    const copy = new Updates(this.#config);
-    for (const [key, history] of this.#histories) copy.#histories.set(key, history.copy());
-    copy.#pendingUpdates = new PassingMap(this.#pendingUpdates);
-    copy.#readCounts = { ...this.#readCounts };
-    return copy;
-  }
 }
