@@ -6,7 +6,6 @@ export { describeEvent, type Words } from "./event.ts";
 export { describeFault, describeFaultEnd } from "./fault.ts";
 export { differencesGiven, differingSettings, mutantOf, type GivenDifference } from "./given.ts";
 export { endpointName, isClient, type Names } from "./names.ts";
-export { transcript, Transcript } from "./transcript.ts";
 export { byCount, countOf, formatBytes, formatCount, formatDuration, formatMetric, formatMoney, formatRatio, formatTime, NOTHING, timesOf } from "../text/units.ts";
 export { formatInstant, formatTimeColumn } from "../text/times.ts";
 export { operationText } from "./operation.ts";

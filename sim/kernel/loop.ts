@@ -1,9 +1,6 @@
 /** The loop: virtual time, and the events that are to come. It knows what an event means only through its handler. */
 import { EventQueue, type PendingEvent } from "./queue.ts";
 
-/** Why {@link Kernel.runWhile} ended. */
-export type RunEnd = "condition" | "empty" | "limit" | "interrupted";
-
 /** A timeout may reach past the end of virtual time. It is then due at that end, so it stays pending for the whole run. */
 const withinTime = (time: number): number =>
   time > Number.MAX_SAFE_INTEGER && time !== Infinity ? Number.MAX_SAFE_INTEGER : time;
@@ -86,23 +83,6 @@ export class Kernel<T> {
       }
       this.#interrupted = false;
       return false;
-    } finally {
-      this.#running = false;
-    }
-  }
-
-  /** Runs events while a condition holds, which is asked before each; says why it ended. Time stays at the last event. */
-  runWhile(condition: () => boolean, maxEvents = Infinity): RunEnd {
-    this.#enter();
-    try {
-      for (let ran = 0; !this.#interrupted; ran += 1) {
-        if (!condition()) return "condition";
-        if (this.#queue.size === 0) return "empty";
-        if (ran >= maxEvents) return "limit";
-        this.#runNext();
-      }
-      this.#interrupted = false;
-      return "interrupted";
     } finally {
       this.#running = false;
     }

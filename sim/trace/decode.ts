@@ -6,14 +6,12 @@ import { type Annotation, type TraceBlock, TraceEvent, type TraceFooter, type Tr
 import { EventReader, type ReadingPlan, readingPlans } from "./events.ts";
 import type { Gist } from "./gist.ts";
 import { damaged, explainBrokenEnd, readSection, readVersion } from "./integrity.ts";
-import { readKeyframe } from "./keyframe.ts";
 import { type BlockParts, END_MAGIC, isBlock, parseJson, readBlockSection, TAIL_BYTES, VERSION_END } from "./layout.ts";
 import { Outline, OUTLINE_VERSION } from "./outline.ts";
 import { salvage } from "./salvage.ts";
 import { type ChangeVisitor, skimChanges } from "./skim-changes.ts";
 import { EventColumns, skimEvents, type SkimmingPlan, skimmingPlans } from "./skim.ts";
 import { type ByteSource, memorySource } from "./source.ts";
-import { TraceState } from "./state.ts";
 import { type Upgrade, type UpgradeTable, upgradesFrom } from "./upgrade.ts";
 import { ByteReader, MalformedError } from "./value.ts";
 
@@ -132,24 +130,6 @@ export class Trace {
         const annotation = reader.read(firstEvent + position - 1);
         visit(isOld ? this.#steps.reduce((old: Annotation, step) => step.annotation?.(old) ?? old, annotation) : annotation, position);
       }
-    });
-  }
-
-  /** The state of the cluster before a block's first event; for the number of blocks, the last state. */
-  stateAtBlock(index: number): TraceState {
-    let start = Math.max(0, Math.min(index, this.blocks.length - 1));
-    while (start > 0 && this.blocks[start]?.keyframe !== true) start -= 1;
-    const state = this.#keyframe(start);
-    this.forEach(state, start, index);
-    return state.copy();
-  }
-
-  #keyframe(index: number): TraceState {
-    const keyframe = this.blocks.length === 0 ? undefined : this.#block(index).keyframe;
-    if (keyframe === undefined || keyframe.length === 0) return new TraceState(this.header.nodes.length, true);
-    return this.#guard(index, () => {
-      const plain = this.#steps.reduce((old, step) => step.state?.(old) ?? old, readKeyframe(keyframe));
-      return TraceState.fromPlain(plain, true);
     });
   }
 

@@ -5,29 +5,17 @@ import {
   type Annotation, TRACE_VERSION, type TraceBlock, type TraceEvent, type TraceFooter, type TraceHeader, type TraceOutline, type TraceSink,
 } from "./event.ts";
 import { EventWriter } from "./events.ts";
-import { writeKeyframe } from "./keyframe.ts";
 import { BLOCK_EVENTS, makeBeginning, makeBlockSection, makeJsonSection, makeSection, makeTail } from "./layout.ts";
 import { OUTLINE_VERSION, OutlineWriter } from "./outline.ts";
 import { traceKinds } from "./schema.ts";
-import { TraceState } from "./state.ts";
 
 /** Bytes are taken into the digest in portions of this size, while they are still near. */
 const DIGEST_PORTION = 8192;
-/** A keyframe is written when the trace has grown by this many times the size of the last one. */
-const KEYFRAME_SPACING = 8;
-/**
- * A larger state is not written: logs of a million entries on five nodes would take a gigabyte of memory each time. Who reads the
- * end of such a trace goes on from the last keyframe before.
- */
-const MOST_ELEMENTS = 200_000;
-/** How large a keyframe is taken to be that was left out, so that it is not asked at every block. */
-const LEFT_OUT_BYTES = 20 * MOST_ELEMENTS;
 /** The first blocks have no outline: a short run is quickly read in full. */
 const UNOUTLINED_BLOCKS = 32;
 const BLOCKS_AN_OUTLINE = 56;
 /** An outline that is larger than this share of its blocks saves too little, and is left out. */
 const LARGEST_OUTLINE = 0.4;
-const NO_BYTES = new Uint8Array(0);
 
 /**
  * The digest of a run, and its trace. `write` is given the file piece by piece, each piece a buffer of its own; without
@@ -113,27 +101,22 @@ export class TraceEncoder implements TraceSink {
   }
 }
 
-/** The file side of an encoder: blocks with their keyframes and annotations, and the table of them. */
+/** The file side of an encoder: blocks with their annotations, and the table of them. */
 class BlockFile {
   readonly #write: (bytes: Uint8Array) => void;
   readonly #annotations = new AnnotationWriter();
-  readonly #state: TraceState;
   readonly #blocks: TraceBlock[] = [];
   readonly #outlines: TraceOutline[] = [];
   #outline: OutlineWriter | undefined;
   /** The first block of the outline under way. */
   #outlineFrom = UNOUTLINED_BLOCKS;
   #offset = 0;
-  /** The keyframe of the block under way; empty where it has none. */
-  #keyframe: Uint8Array = NO_BYTES;
-  #keyframeSize = 0;
-  #sinceKeyframe = 0;
-  #timeNs = 0;
-  #isOpen = false;
+  /** When the block under way began. Undefined while it is empty. */
+  #openedNs: number | undefined;
+  #lastEventNs = 0;
 
   constructor(header: TraceHeader, write: (bytes: Uint8Array) => void) {
     this.#write = write;
-    this.#state = new TraceState(header.nodes.length, true);
     this.#put(makeBeginning(TRACE_VERSION));
     this.#put(makeJsonSection("header", { ...header, version: TRACE_VERSION, kinds: traceKinds }));
   }
@@ -143,41 +126,26 @@ class BlockFile {
   }
 
   event(e: TraceEvent): void {
-    if (!this.#isOpen) this.#openBlock(e.time);
-    this.#state.event(e);
+    this.#openedNs ??= e.time;
+    this.#lastEventNs = e.time;
   }
 
   annotation(a: Annotation, position: number, lastEvent: number): void {
-    if (!this.#isOpen) this.#openBlock(this.#state.time);
+    this.#openedNs ??= this.#lastEventNs;
     this.#annotations.write(a, position, lastEvent);
-    this.#state.annotation(a);
-  }
-
-  /** Keyframes cost a fraction of what lies between them, however long the logs of the nodes become. */
-  #openBlock(timeNs: number): void {
-    this.#isOpen = true;
-    this.#timeNs = timeNs;
-    const isDue = this.#blocks.length === 0 || this.#sinceKeyframe > KEYFRAME_SPACING * this.#keyframeSize;
-    const isWritten = isDue && this.#state.elements <= MOST_ELEMENTS;
-    this.#keyframe = isWritten ? writeKeyframe(this.#state) : NO_BYTES;
-    if (!isDue) return;
-    this.#keyframeSize = isWritten ? this.#keyframe.length : LEFT_OUT_BYTES;
-    this.#sinceKeyframe = 0;
   }
 
   closeBlock(events: Uint8Array, firstEvent: number, count: number, digest: string): void {
-    const keyframe = this.#keyframe;
     const offset = this.#offset;
     const annotations = this.#annotations.out.view();
-    const timeNs = this.#timeNs;
-    const parts = { firstEvent, count, timeNs, keyframe, events, annotations };
+    const timeNs = this.#openedNs!;
+    const parts = { firstEvent, count, timeNs, events, annotations };
     const section = makeBlockSection(parts);
     this.#put(section);
     const bytes = section.length;
-    this.#blocks.push({ offset, bytes, event: firstEvent, timeNs, events: count, keyframe: keyframe.length > 0, digest });
-    this.#sinceKeyframe += Math.max(section.length - keyframe.length, events.length + annotations.length);
+    this.#blocks.push({ offset, bytes, event: firstEvent, timeNs, events: count, digest });
     this.#annotations.clear();
-    this.#isOpen = false;
+    this.#openedNs = undefined;
     this.#outline?.add(parts);
     if (this.#blocks.length === UNOUTLINED_BLOCKS) this.#outline = new OutlineWriter();
     if (this.#blocks.length === this.#outlineFrom + BLOCKS_AN_OUTLINE) this.#putOutline();

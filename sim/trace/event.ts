@@ -288,8 +288,6 @@ export interface TraceBlock {
   readonly event: number;
   readonly timeNs: number;
   readonly events: number;
-  /** Whether it begins with the state of the whole cluster. */
-  readonly keyframe: boolean;
   /** The run's digest after its last event, for bisection. */
   readonly digest: string;
 }

@@ -10,8 +10,9 @@
  * A section is a byte that says which, its length in four bytes, a checksum of eight bytes over these two and the
  * content, and the content. Numbers of fixed length are little-endian.
  *
- * A block's content is: its first event's id, the number of its events, its first event's time, the state before it (a
- * keyframe, or nothing) with its length in bytes, its events with their length in bytes, and its annotations.
+ * A block's content is: its first event's id, the number of its events, its first event's time, a keyframe with its length
+ * in bytes, its events with their length in bytes, and its annotations. Only releases before 0.20 wrote keyframes, which
+ * had the cluster's state. Readers skip them.
  * A large block is a section of the kind "deflated", which has that content compressed (RFC 1951).
  */
 import { deflateSync, inflateSync } from "fflate/browser";
@@ -98,8 +99,6 @@ export interface BlockParts {
   readonly firstEvent: number;
   readonly count: number;
   readonly timeNs: number;
-  /** The state before the block, encoded; empty where the block has none. */
-  readonly keyframe: Uint8Array;
   readonly events: Uint8Array;
   readonly annotations: Uint8Array;
 }
@@ -109,10 +108,9 @@ export function makeBlockSection(block: BlockParts): Uint8Array {
   start.varint(block.firstEvent);
   start.varint(block.count);
   start.varint(block.timeNs);
-  start.varint(block.keyframe.length);
-  const middle = new ByteWriter();
-  middle.varint(block.events.length);
-  const content = [start.slice(), block.keyframe, middle.slice(), block.events, block.annotations];
+  start.varint(0); // No keyframe.
+  start.varint(block.events.length);
+  const content = [start.slice(), block.events, block.annotations];
   if (block.events.length + block.annotations.length < DEFLATED_FROM_BYTES) return makeSection("block", ...content);
   return makeSection("deflated", deflateSync(concatBytes(content), { level: 1 }));
 }
@@ -138,7 +136,7 @@ function readBlockParts(content: Uint8Array): BlockParts {
   const firstEvent = from.varint();
   const count = from.varint();
   const timeNs = from.varint();
-  const keyframe = from.raw(from.varint());
+  from.raw(from.varint()); // The keyframe.
   const events = from.raw(from.varint());
-  return { firstEvent, count, timeNs, keyframe, events, annotations: from.raw(from.end - from.at) };
+  return { firstEvent, count, timeNs, events, annotations: from.raw(from.end - from.at) };
 }

@@ -29,7 +29,7 @@ export function salvage(source: ByteSource): Salvaged {
       offset += section.bytes;
       continue;
     }
-    const { firstEvent, count, timeNs, keyframe, events: encoded } = readBlockSection(section);
+    const { firstEvent, count, timeNs, events: encoded } = readBlockSection(section);
     digest.update(encoded);
     blocks.push({
       offset,
@@ -37,7 +37,6 @@ export function salvage(source: ByteSource): Salvaged {
       event: firstEvent,
       timeNs,
       events: count,
-      keyframe: keyframe.length > 0,
       digest: digest.hex(),
     });
     offset += section.bytes;

@@ -3,7 +3,6 @@
  * into the next one's words. The fields need none of it: a trace's header describes its own.
  */
 import { type Annotation, TRACE_VERSION, type TraceEvent, type TraceHeader } from "./event.ts";
-import type { PlainTraceState } from "./state.ts";
 
 /** One step, from a version to the next. What is left out is the same in both. */
 export interface Upgrade {
@@ -11,8 +10,6 @@ export interface Upgrade {
   /** Changes the event in place. */
   event?(event: TraceEvent): void;
   annotation?(annotation: Annotation): Annotation;
-  /** Of a keyframe. */
-  state?(state: PlainTraceState): PlainTraceState;
 }
 
 /** By the version that it starts from. */

@@ -1,6 +1,6 @@
 // @module-tag core
 import { describe, expect, test } from "vitest";
-import { describeEvent, describeFault, describeFaultEnd, formatValue, listOf, transcript } from "../../sim/explain/index.ts";
+import { describeEvent, describeFault, describeFaultEnd, formatValue, listOf } from "../../sim/explain/index.ts";
 import { Log } from "../../sim/protocol.ts";
 import { eventKinds, TraceEvent } from "../../sim/trace/event.ts";
 
@@ -133,19 +133,6 @@ test("values are cut to their length, and quoted only where they would be misrea
 
 test("a list of names ends in and", () => {
   expect([[], ["n1"], ["n1", "n2"], ["n1", "n2", "n3"]].map(listOf)).toEqual(["none", "n1", "n1 and n2", "n1, n2 and n3"]);
-});
-
-test("a transcript is a line an event, with its exact time", () => {
-  const events = [
-    { kind: "invoke", time: 1_000_000_000, node: 5, name: "write", key: "k3", data: 17 },
-    { kind: "timer", time: 1_000_000_001, node: 2, name: "election" },
-    { kind: "persist", time: 1_000_000_001, node: 2 },
-    { kind: "drop", time: 1_204_000_000, node: 1, peer: 0, name: "AppendEntries", reason: "loss" },
-    { kind: "end", time: 20_000_000_000, reason: "duration" },
-  ].map((fields) => Object.assign(new TraceEvent(), fields));
-  expect(transcript(events, { names, without: ["persist"], atMost: 3 })).toBe(
-    ["          1s  c1 invokes write k3 = 17", "1.000000001s  n3 timer election", "      1.204s  n1→n2 AppendEntries dropped: packet loss", "              … and 1 more", ""].join("\n"),
-  );
 });
 
 test("a service whose machine stays up is killed, and does not crash", () => {

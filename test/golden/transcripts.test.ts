@@ -1,7 +1,9 @@
 // @module-tag core
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { Transcript } from "../../sim/explain/index.ts";
+import { describeEvent } from "../../sim/explain/event.ts";
+import { formatTime } from "../../sim/text/units.ts";
+import type { TraceEvent } from "../../sim/trace/event.ts";
 import { run } from "../runs.ts";
 import { parse } from "../determinism/scenarios.ts";
 
@@ -57,9 +59,14 @@ for (const [name, { shows, scenario }] of Object.entries(goldens)) {
   test(`transcript ${name}: ${shows}`, () => {
     const parsed = parse(scenario);
     const clients = Array.from({ length: parsed.world.workload.clients }, (_, index) => `c${index + 1}`);
-    const transcript = new Transcript({ names: { nodes: parsed.world.nodes, clients }, ...(parsed.protocol.words !== undefined && { words: parsed.protocol.words as never }) });
-    run(parsed, { sinks: [transcript] });
-    const text = `${shows}\n${scenario}\n${transcript.text()}\n`;
+    const names = { nodes: parsed.world.nodes, clients };
+    const lines: string[] = [];
+    function event(happened: TraceEvent): void {
+      const words = describeEvent(happened, names, parsed.protocol.words as never);
+      lines.push(`${formatTime(happened.time).padStart(12)}  ${words}\n`);
+    }
+    run(parsed, { sinks: [{ event }] });
+    const text = `${shows}\n${scenario}\n${lines.join("")}\n`;
     const file = new URL(`${name}.txt`, import.meta.url);
     if (process.env["SPLITBRAIN_WRITE_GOLDEN"] === "1") writeFileSync(file, text);
     expect(existsSync(file), `${name}.txt is there`).toBe(true);

@@ -131,20 +131,6 @@ describe("runUntil", () => {
   });
 });
 
-describe("runWhile", () => {
-  test("asks before each event and says why it ended", () => {
-    const { kernel, ran } = recorder();
-    for (const time of [1, 2, 3, 4]) kernel.scheduleAt(time, "x");
-    let asked = 0;
-    expect(kernel.runWhile(() => (asked++, ran.length < 2))).toBe("condition");
-    expect([asked, ran.length, kernel.now]).toEqual([3, 2, 2]);
-    expect(kernel.runWhile(() => true, 1)).toBe("limit");
-    expect(kernel.runWhile(() => true)).toBe("empty");
-    expect([ran.length, kernel.now]).toEqual([4, 4]);
-    expect(kernel.runWhile(() => false)).toBe("condition");
-  });
-});
-
 describe("interrupt", () => {
   test("from a handler ends the run after that event, and the run goes on when called again", () => {
     const ran: string[] = [];
@@ -173,8 +159,6 @@ describe("interrupt", () => {
     kernel.interrupt();
     expect([kernel.runUntil(5), kernel.now, ran.length]).toEqual([false, 0, 0]);
     expect([kernel.runUntil(5), ran.length]).toEqual([true, 1]);
-    kernel.interrupt();
-    expect([kernel.runWhile(() => true), kernel.runWhile(() => true)]).toEqual(["interrupted", "empty"]);
   });
 
   test("is not passed on to a copy", () => {
@@ -189,9 +173,8 @@ test("a handler that runs its own kernel is an error", () => {
   const kernel: Kernel<string> = new Kernel((text) => {
     if (text === "step") kernel.step();
     if (text === "runUntil") kernel.runUntil(100);
-    if (text === "runWhile") kernel.runWhile(() => true);
   });
-  for (const text of ["step", "runUntil", "runWhile"]) {
+  for (const text of ["step", "runUntil"]) {
     kernel.schedule(1, text);
     expect(() => kernel.step()).toThrow("must not run the kernel");
   }
@@ -237,7 +220,9 @@ describe("a copy", () => {
         expect([copy.kernel.now, copy.kernel.pending]).toEqual([original.kernel.now, original.kernel.pending]);
 
         const before = original.ran.length;
-        for (const world of copyFirst ? [copy, original] : [original, copy]) world.kernel.runWhile(() => true, 300);
+        for (const world of copyFirst ? [copy, original] : [original, copy]) {
+          for (let step = 0; step < 300; step += 1) world.kernel.step();
+        }
         expect(copy.ran).toEqual(original.ran.slice(before));
         expect(copy.kernel.now).toBe(original.kernel.now);
       }),

@@ -108,7 +108,7 @@ describe("comparing two runs", () => {
       const all = Array.from({ length: lookup.count }, (_, id) => lookup.at(id) as TraceEvent);
       const blocks = Array.from({ length: Math.ceil(all.length / size) }, (_, index): TraceBlock => {
         const events = all.slice(index * size, index * size + size);
-        return { offset: 0, bytes: 0, event: index * size, timeNs: 0, events: events.length, keyframe: false, digest: `${trace.footer.digest} by ${size}, ${index}` };
+        return { offset: 0, bytes: 0, event: index * size, timeNs: 0, events: events.length, digest: `${trace.footer.digest} by ${size}, ${index}` };
       });
       return new EventLookup({
         header: trace.header,
@@ -126,7 +126,7 @@ describe("comparing two runs", () => {
 });
 
 describe("the bisection", () => {
-  const lines = (digests: readonly string[]): TraceBlock[] => digests.map((digest, index) => ({ offset: 0, bytes: 0, event: index * 4, timeNs: 0, events: 4, keyframe: false, digest }));
+  const lines = (digests: readonly string[]): TraceBlock[] => digests.map((digest, index) => ({ offset: 0, bytes: 0, event: index * 4, timeNs: 0, events: 4, digest }));
 
   test("looks at no more blocks than the logarithm of their number, and finds how many are common", () => {
     fc.assert(

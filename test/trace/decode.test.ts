@@ -6,7 +6,6 @@ import {
   BLOCK_EVENTS, makeBeginning, makeBlockSection, makeJsonSection, makeTail, parseJson, SECTION_HEAD_BYTES, VERSION_END,
 } from "../../sim/trace/layout.ts";
 import { memorySource } from "../../sim/trace/source.ts";
-import { TraceState } from "../../sim/trace/state.ts";
 import { upgrades } from "../../sim/trace/upgrade.ts";
 import { ByteWriter, concatBytes } from "../../sim/trace/value.ts";
 import { cases } from "../cases.ts";
@@ -29,7 +28,6 @@ function errorOf(bytes: Uint8Array, read: (trace: Trace) => void = () => {}): Tr
 const readAll = (trace: Trace): void => {
   trace.forEach(new Recording());
   trace.verifyDigest();
-  trace.stateAtBlock(trace.blocks.length);
 };
 
 describe("a trace", () => {
@@ -66,18 +64,6 @@ describe("a trace", () => {
     expect(Math.max(...asked.map(([, to]) => to))).toBe((block?.offset ?? 0) + (block?.bytes ?? 0));
   });
 
-  test("has at every block the state that a fold from the start arrives at", () => {
-    const long = writeBusyTrace(9 * BLOCK_EVENTS + 5);
-    const trace = readTrace(long.bytes);
-    const fold = new TraceState(header.nodes.length);
-    for (let index = 0; index <= trace.blocks.length; index += 1) {
-      expect(trace.stateAtBlock(index).toPlain()).toEqual(fold.toPlain());
-      if (index < trace.blocks.length) trace.forEach(fold, index, index + 1);
-    }
-    expect(trace.blocks.filter((block) => block.keyframe).length).toBeGreaterThanOrEqual(3);
-    expect(fold.violations).toBe(1);
-  });
-
   test("knows in which block an event is", () => {
     const trace = readTrace(busy.bytes);
     expect([0, 4095, 4096, 8191, 8192, 9999, 12_000].map((id) => trace.blockOf(id))).toEqual([0, 0, 1, 1, 2, 2, 2]);
@@ -86,7 +72,6 @@ describe("a trace", () => {
   test("of nothing at all is a trace too", () => {
     const trace = readTrace(writeTrace(() => {}, null).bytes);
     expect(trace.footer).toMatchObject({ events: 0, blocks: [], result: null });
-    expect(trace.stateAtBlock(0).toPlain()).toEqual(new TraceState(3).toPlain());
     trace.verifyDigest();
   });
 
@@ -224,7 +209,6 @@ describe("a trace of another program", () => {
         header: (before: typeof header) => ({ ...before, protocol: "renamed" }),
         event: (event: TraceEvent) => { event.name = event.name === "heartbeat" ? "beat" : event.name; },
         annotation: <A extends { readonly event: number }>(annotation: A): A => ({ ...annotation, event: annotation.event + 1000 }),
-        state: <S extends { readonly time: number }>(state: S): S => ({ ...state, time: state.time + 1 }),
       },
     };
     const trace = new Trace(memorySource(old), table);
@@ -233,7 +217,6 @@ describe("a trace of another program", () => {
     expect(trace.header.protocol).toBe("renamed");
     expect(new Set(back.events.filter(({ kind }) => kind === "timer").map(({ name }) => name))).toEqual(new Set(["beat"]));
     expect(back.records.filter((record) => "type" in record).every((record) => "event" in record && record.event >= 1000)).toBe(true);
-    expect(trace.stateAtBlock(0).time).toBe(1);
   });
 });
 
@@ -249,8 +232,8 @@ function handMade(head: unknown, blocks: readonly { events: Uint8Array; annotati
   const lines: TraceFooter["blocks"][number][] = [];
   let firstEvent = 0;
   for (const { events, annotations, count } of blocks) {
-    const section = makeBlockSection({ firstEvent, count, timeNs: 0, keyframe: new Uint8Array(0), events, annotations });
-    lines.push({ offset: concatBytes(pieces).length, bytes: section.length, event: firstEvent, timeNs: 0, events: count, keyframe: false, digest: "" });
+    const section = makeBlockSection({ firstEvent, count, timeNs: 0, events, annotations });
+    lines.push({ offset: concatBytes(pieces).length, bytes: section.length, event: firstEvent, timeNs: 0, events: count, digest: "" });
     pieces.push(section);
     firstEvent += count;
   }

@@ -196,13 +196,6 @@ describe("the encoder", () => {
     encoder.finish(null, true);
     expect(new Set(pieces.map((piece) => piece.buffer)).size).toBe(pieces.length);
   });
-
-  test("spends at most as much again on keyframes as on what lies between them, and a little", () => {
-    const { bytes } = writeBusyTrace(40_000);
-    const withoutKeyframes = writeTrace((sink) => busyRun(40_000, (event) => sink.event(event))).bytes.length;
-    expect(bytes.length).toBeLessThan(2.5 * withoutKeyframes);
-    expect(readTrace(bytes).blocks.filter((block) => block.keyframe).length).toBeGreaterThan(1);
-  });
 });
 
 describe("the bytes of an event", () => {

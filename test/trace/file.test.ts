@@ -47,7 +47,6 @@ describe("a trace file", () => {
     for (let index = 0; index < open.trace.blocks.length; index += 1) open.trace.forEach(pieces, index, index + 1);
     open.trace.verifyDigest();
     expect(pieces.records).toEqual(whole.records);
-    expect(open.trace.stateAtBlock(2).toPlain()).toEqual(readTraceFile(path).stateAtBlock(2).toPlain());
     open.close();
   });
 

@@ -1,15 +1,15 @@
 // @module-tag core
 import { expect, test } from "vitest";
 import { isLog, type LogAt } from "../../viz/model/indexing/logTrack.ts";
-import { TraceState } from "../../sim/trace/state.ts";
+import { Fold } from "../trace/fold.ts";
 import { openSynthetic } from "./open.ts";
 
 const { run, index, events, annotations, desk } = openSynthetic(5_000);
 const nodes = run.nodes.length;
 
-/** The state after every so many events, folded from the beginning by the trace's own code. */
-function* folded(step: number): Generator<TraceState> {
-  const state = new TraceState(nodes);
+/** The state after every so many events, folded from the beginning. */
+function* folded(step: number): Generator<Fold> {
+  const state = new Fold(nodes);
   let next = 0;
   for (const event of events) {
     state.event(event);

@@ -5,6 +5,7 @@ import { readTrace } from "../../sim/trace/decode.ts";
 import { TraceEncoder } from "../../sim/trace/encode.ts";
 import { header } from "../trace/arbitrary.ts";
 import { Recording, build, fault, run } from "./build.ts";
+import { Fold } from "../trace/fold.ts";
 
 interface Order {
   readonly by: string;
@@ -99,13 +100,14 @@ test("a map is state, durable, sent, shown and converges, as a log does", () => 
   expect([...shown[1]!.slots.keys()].some((slot) => before.includes(slot))).toBe(true);
 });
 
-test("a trace shows a map as a record, in its events, its changes and its keyframes", () => {
+test("a trace shows a map as a record, in its events and its changes", () => {
   const pieces: Uint8Array[] = [];
   const encoder = new TraceEncoder(header, (bytes) => void pieces.push(bytes));
   const { world } = run(ledger, busy, { sinks: [encoder] });
   encoder.finish(null, true);
   const trace = readTrace(Buffer.concat(pieces));
-  const state = trace.stateAtBlock(trace.blocks.length);
+  const state = new Fold(header.nodes.length);
+  trace.forEach(state);
   state.nodes.forEach(({ shown }, node) =>
     expect(shown).toEqual(JSON.parse(JSON.stringify(world.nodes[node]!.show()))),
   );

@@ -5,7 +5,7 @@ import { ms } from "../../sim/kernel/time.ts";
 import { Log, type Ctx, type Invariant, type Value, type View } from "../../sim/protocol.ts";
 import { applyChange, type Shown } from "../../sim/trace/change.ts";
 import type { Annotation, Violation } from "../../sim/trace/event.ts";
-import { TraceState } from "../../sim/trace/state.ts";
+import { Fold } from "../trace/fold.ts";
 import { dated, sampled } from "../cases.ts";
 import { build, constant, fault, puppet, run, withoutPlace, type Act, type Recording } from "./build.ts";
 import { busy, trouble } from "./busy.ts";
@@ -49,7 +49,7 @@ describe("what a node shows", () => {
       fc.property(fc.integer({ min: 0, max: 9 }), fc.integer({ min: 1, max: 60 }), (seed, steps) => {
         const { world, seen } = build(busy, trouble(seed));
         const folded = new Map<number, Shown>();
-        const trace = new TraceState(4);
+        const trace = new Fold(4);
         let event = 0;
         let annotation = 0;
         for (let more = true; more; ) {

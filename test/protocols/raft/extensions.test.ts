@@ -6,7 +6,7 @@ import { parseScenario } from "../../../sim/scenario/parse.ts";
 import { run as runWithSinks } from "../../runs.ts";
 import { readTrace } from "../../../sim/trace/decode.ts";
 import type { TraceEvent } from "../../../sim/trace/event.ts";
-import { TraceState } from "../../../sim/trace/state.ts";
+import { Fold } from "../../trace/fold.ts";
 
 /** Runs a scenario, and returns its result, its messages and protocol events, and what the nodes show at the end. */
 function observe(scenario: object, protocol: AnyProtocol = protocols["raft"]!) {
@@ -16,7 +16,7 @@ function observe(scenario: object, protocol: AnyProtocol = protocols["raft"]!) {
   const parsed = parseScenario(text, { file: "test", protocols: () => protocol, protocolNames: ["raft"] });
   const chunks: Uint8Array[] = [];
   const { result } = runWithSinks(parsed, { write: (bytes) => void chunks.push(bytes.slice()) });
-  const state = new TraceState(parsed.world.nodes.length);
+  const state = new Fold(parsed.world.nodes.length);
   const events: Pick<TraceEvent, "kind" | "name" | "node" | "peer" | "time" | "data">[] = [];
   readTrace(Buffer.concat(chunks)).forEach({
     event: ({ kind, name, node, peer, time, data }) => void events.push({ kind, name, node, peer, time, data }),
