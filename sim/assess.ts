@@ -14,6 +14,7 @@ import { loadText, registryWith } from "./app/load/loaded.ts";
 import { sweepOn } from "./app/sweep/sweep.ts";
 import { serialExecutor } from "./campaign/jobs/executor.ts";
 import type { Outcome } from "./campaign/jobs/job.ts";
+import { filterEntries } from "./data/records.ts";
 import type { AnyProtocol } from "./protocol.ts";
 import { bundledScenarios } from "./scenario/bundled.ts";
 import { textOfObject, type ScenarioObject } from "./scenario/object.ts";
@@ -147,7 +148,7 @@ export async function assess(subject: AssessSubject, options: AssessOptions = {}
   };
 
   const filesNamed = (names: readonly string[]) => ({
-    texts: Object.fromEntries(Object.entries(texts).filter(([name]) => names.includes(name))),
+    texts: filterEntries(texts, (name) => names.includes(name)),
     read: source.files,
   });
   // A generated scenario has its storage in `derivation`. Any other may name files that show which volumes are

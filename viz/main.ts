@@ -29,6 +29,7 @@ import "./live/page.css";
 import "./live/state.css";
 import "./live/stage.css";
 import "./live/story.css";
+import { errorMessage } from "../sim/text/errors.ts";
 import { nameIn, withNameLine } from "../sim/text/name-line.ts";
 import { countOf } from "../sim/text/units.ts";
 import type { TraceHeader } from "../sim/trace/event.ts";
@@ -192,7 +193,7 @@ async function load(title: string, originOf: () => Origin | Promise<Origin>, wan
     if (wantsEnd) viewer.session.visit({ event: viewer.run.count - 1 });
     else if (wantsPlay) viewer.session.togglePlaying();
   } catch (error) {
-    if (!left.aborted) complain([{ title: error instanceof OpenError ? error.title : "Could not open this run", message: error instanceof Error ? error.message : String(error) }]);
+    if (!left.aborted) complain([{ title: error instanceof OpenError ? error.title : "Could not open this run", message: errorMessage(error) }]);
   }
 }
 

@@ -1,4 +1,5 @@
 /** Reads a trace, or runs a scenario, away from the page; then answers questions about the run. */
+import { errorMessage } from "../sim/text/errors.ts";
 import { Trace, TraceError } from "../sim/trace/decode.ts";
 import type { Mechanism, MechanismQuery } from "../sim/explain/figure/mechanism/model.ts";
 import { spreadMechanism } from "../sim/explain/spread/mechanism.ts";
@@ -115,7 +116,7 @@ async function begin(ask: Extract<Ask, { type: "open" | "run" }>): Promise<void>
     const { activity, flights, operations, rows, time } = data;
     send({ type: "opened", data, trace: made }, buffersOf(time, flights, operations, activity, ...rows));
   } catch (error) {
-    send({ type: "failed", title: titleOf(error, ask.type), message: complaintOf(error) ?? (error instanceof Error ? error.message : String(error)) });
+    send({ type: "failed", title: titleOf(error, ask.type), message: complaintOf(error) ?? errorMessage(error) });
   }
 }
 
@@ -135,7 +136,7 @@ function judged(trace: Trace): HistoryData | string {
   try {
     return historyOf(trace);
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return errorMessage(error);
   }
 }
 
@@ -144,7 +145,7 @@ function compare({ a, b }: Extract<Ask, { type: "compare" }>): void {
     const [ofA, ofB] = [a, b].map((blob) => new Trace(new FileSource(blob, "This file"), undefined, { mayBeCut: true })) as [Trace, Trace];
     send({ type: "compared", compared: compareTraces(ofA, ofB, wordsOf) });
   } catch (error) {
-    send({ type: "failed", title: "These runs cannot be compared", message: error instanceof Error ? error.message : String(error) });
+    send({ type: "failed", title: "These runs cannot be compared", message: errorMessage(error) });
   }
 }
 
@@ -159,7 +160,7 @@ self.onmessage = ({ data: ask }: MessageEvent<Ask | TaskAsk | BringAsk | LiveAsk
     reply(ask, opened);
   } catch (error) {
     const title = error instanceof TraceError ? "Part of this trace is damaged" : "This run can no longer be read";
-    send({ type: "failed", title, unanswered: ask.ticket, message: error instanceof Error ? error.message : String(error) });
+    send({ type: "failed", title, unanswered: ask.ticket, message: errorMessage(error) });
   }
 };
 

@@ -6,6 +6,7 @@
  * `follows: { db: ["index"] }` declares the store `index` a *copy* of its *source* `db`. Each copy gets an
  * `ArrivalTracker`, which decides when a write of the source has reached it (`follows/`).
  */
+import { sumBy } from "../data/sum.ts";
 import { withBundledChecks } from "../protocol/invariants/bundled.ts";
 import { placeOfThrow } from "../runtime/thrown.ts";
 import type { HandlerDoubt } from "../trace/architecture.ts";
@@ -43,7 +44,7 @@ function settlingTime(wiring: Wiring, options: any): number {
   const { uses, services } = wiring;
 
   // A periodic job gets two periods, because it may just have missed a row. They add up, as one job may feed the next.
-  const jobsTime = periodsOf(wiring).reduce((sum, period) => sum + 2 * period, 0);
+  const jobsTime = sumBy(periodsOf(wiring), (period) => 2 * period);
   const slowestRecovery = (kind: "store" | "broker"): number =>
     Math.max(0, ...Object.values(uses).map(({ name, model }) => (model[kind] ? model.recoveryTime(options[name]) : 0)));
   const inputTime = Math.max(...Object.keys(services).map((name) => longestInput(options[name])));

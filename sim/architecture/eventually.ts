@@ -7,6 +7,7 @@
  * A write that never got a response may or may not have taken effect. A check is therefore skipped if such a write
  * affects a key that was passed to it, or that the rule read with `get` since the previous check.
  */
+import { getOrAdd } from "../data/maps.ts";
 import type { Breach, Invariant, View } from "../protocol.ts";
 import { outside } from "../protocol/parts.ts";
 import type { EndCheck } from "../runtime/architecture.ts";
@@ -78,8 +79,7 @@ class Evaluation {
           `The stores are ${Object.keys(stores).join(", ") || "none"}.`,
         );
       }
-      if (!this.#opened.has(name)) this.#opened.set(name, this.#open(stores[name]!, writes[name]!, view));
-      return this.#opened.get(name);
+      return getOrAdd(this.#opened, name, () => this.#open(stores[name]!, writes[name]!, view));
     };
 
     rule(new Proxy({}, { get }), (holds, message, ...keys) => this.#check(holds, message, keys));

@@ -8,6 +8,7 @@
  * `HostedContext` instead of the node's context, a service's call reaches it as a client's request, and its
  * invariants see only its own nodes.
  */
+import { getOrAdd } from "../data/maps.ts";
 import {
   SortedMap,
   type Answer,
@@ -76,12 +77,7 @@ export function rolesOf({ name, model, roles }: Use): Table<Role> {
 function contextCacheFor(use: Use): (ctx: HostCtx) => HostedContext {
   const contexts = new WeakMap<HostCtx, HostedContext>();
   return (ctx: HostCtx): HostedContext => {
-    let context = contexts.get(ctx);
-    if (context === undefined) {
-      context = new HostedContext(ctx, use);
-      contexts.set(ctx, context);
-    }
-    return context;
+    return getOrAdd(contexts, ctx, () => new HostedContext(ctx, use));
   };
 }
 

@@ -1,4 +1,6 @@
 /** What services send to each other and to the models' nodes. */
+import { getOrAdd } from "../data/maps.ts";
+import { filterEntries, mapValues } from "../data/records.ts";
 import type { AnyMessage, NodeId, Reply, Request, SystemCtx, Value } from "../protocol.ts";
 import type { NodeContext } from "../runtime/context.ts";
 
@@ -99,11 +101,8 @@ export const packetOf = ({ operation, attempt }: CallRequest): string => `${oper
 function joinedBy(separator: string): (first: string, second: string) => string {
   const known = new Map<string, Map<string, string>>();
   return (first, second) => {
-    let names = known.get(first);
-    if (names === undefined) known.set(first, (names = new Map()));
-    let name = names.get(second);
-    if (name === undefined) names.set(second, (name = first + separator + second));
-    return name;
+    const names = getOrAdd(known, first, () => new Map());
+    return getOrAdd(names, second, () => first + separator + second);
   };
 }
 
@@ -113,9 +112,9 @@ export const spaced = joinedBy(" ");
 export const mapTable = <From, To>(
   table: Table<From> | undefined,
   change: (item: From, name: string) => To,
-): Table<To> => Object.fromEntries(Object.entries(table ?? {}).map(([name, item]) => [name, change(item, name)]));
+): Table<To> => mapValues(table ?? {}, (item, name) => change(item, name));
 
 export const filterTable = <Item>(
   table: Table<Item> | undefined,
   keeps: (name: string, item: Item) => boolean,
-): Table<Item> => Object.fromEntries(Object.entries(table ?? {}).filter(([name, item]) => keeps(name, item)));
+): Table<Item> => filterEntries(table ?? {}, (name, item) => keeps(name, item));

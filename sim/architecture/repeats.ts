@@ -13,6 +13,7 @@
  * a handler that a service calls and that calls nothing itself. It stands for an external system, such as a mailer, so
  * running it is itself an effect. A repeat is counted by emitting an event through `at`.
  */
+import { getOrAdd } from "../data/maps.ts";
 import { equal, type EventMetric, type Observation, type Observer, type Value } from "../protocol.ts";
 import { outside } from "../protocol/parts.ts";
 import type { CallStarted, HandlerEnded, HandlerReceived } from "../trace/architecture.ts";
@@ -72,8 +73,7 @@ interface Memory {
 }
 
 function pathOf({ paths }: Memory, name: string): number {
-  if (!paths.has(name)) paths.set(name, paths.size);
-  return paths.get(name)!;
+  return getOrAdd(paths, name, () => paths.size);
 }
 
 /** Records a path as done. Returns which attempt had done it before: this one, only another one, or none. */
@@ -85,8 +85,7 @@ function recordDone({ done }: Memory, path: string, cause: number): "same" | "ot
 }
 
 function attemptOf({ attempts }: Memory, cause: number): Attempt {
-  if (!attempts.has(cause)) attempts.set(cause, { changes: new Map(), repeatedHandlers: [], runningHandlers: 0 });
-  return attempts.get(cause)!;
+  return getOrAdd(attempts, cause, () => ({ changes: new Map(), repeatedHandlers: [], runningHandlers: 0 }));
 }
 
 /** Ends an attempt, and counts its repeated writes to the keys that it left changed. */
@@ -172,8 +171,7 @@ function onWrite(memory: Memory, store: string, write: Written, isCopy: boolean,
   memory.values.set(storeKey, after);
 
   const { changes, runningHandlers } = attemptOf(memory, cause);
-  const change = changes.get(storeKey) ?? { store, isCopy, before, after: before, repeats: 0 };
-  changes.set(storeKey, change);
+  const change = getOrAdd(changes, storeKey, () => ({ store, isCopy, before, after: before, repeats: 0 }));
   change.after = valueAfter(write, change.after);
 
   const earlier = recordDone(memory, `${memory.calls.get(call)} ${key}`, cause);

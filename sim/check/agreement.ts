@@ -6,7 +6,7 @@
  *
  * Both are updated one node at a time, and nodes are identified by their number.
  */
-import { addTo } from "./lists.ts";
+import { addTo } from "../data/maps.ts";
 
 /** A node's replicated keys, as changes since the last call. */
 export interface Copies {

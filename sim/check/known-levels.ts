@@ -12,6 +12,7 @@
  * session causality to causal consistency”, PDP 2004). `causal` (CC) may explain each read by a different order, so it
  * implies only `readYourWrites`.
  */
+import { filterEntries } from "../data/records.ts";
 
 /**
  * The models that a level applies to: any object, objects made of registers, those and replicated types (`sessions`),
@@ -228,7 +229,7 @@ export const levels = asking("objects", "registers", "sessions");
 export const isolationLevels = asking("transactions");
 
 function asking(...asks: readonly Asks[]): { readonly [name: string]: KnownLevel } {
-  return Object.fromEntries(Object.entries(knownLevels).filter(([, level]) => asks.includes(level.asks)));
+  return filterEntries(knownLevels, (_, level) => asks.includes(level.asks));
 }
 
 const FAMILIES: { readonly [family: string]: string } = {

@@ -4,6 +4,7 @@
  * nodes to plain data. So the library merges a stand-in for the map, whose values are the original pairs.
  */
 import { Document, isAlias, isMap, isScalar, isSeq, Pair, Scalar, YAMLMap, type Alias, type Node } from "yaml";
+import { getOrAdd } from "../data/maps.ts";
 
 export class MergeError extends Error {
   /** The merge key. */
@@ -73,8 +74,7 @@ export class YamlReferences {
    */
   pairsOf(map: YAMLMap): readonly Pair[] {
     if (!map.items.some(isMerge)) return map.items;
-    if (!this.#merged.has(map)) this.#merged.set(map, this.#merge(map));
-    return this.#merged.get(map)!;
+    return getOrAdd(this.#merged, map, () => this.#merge(map));
   }
 
   #merge(map: YAMLMap): Pair[] {

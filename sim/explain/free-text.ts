@@ -6,6 +6,7 @@
  * first mostly serves to recognize the same failure in two runs. A template is a message without the details that vary:
  * "n1 and n2 lead term 3" becomes "# lead term #".
  */
+import { increment } from "../data/maps.ts";
 import type { Counted } from "../metrics/metric.ts";
 import type { ProcessEnding } from "../trace/ending.ts";
 import { fieldText } from "./value.ts";
@@ -78,7 +79,7 @@ export function wordsOfMessage(message: string): WordCounts {
   const counts = new Map(direction === undefined ? [] : [[direction, 1]]);
   for (const text of message.match(WORD) ?? []) {
     const word = text.slice(0, 40).replace(/(?<=..)s$/, "");
-    if (!/[\p{N}.…]/u.test(text) && !IGNORED_WORDS.has(text)) counts.set(word, (counts.get(word) ?? 0) + 1);
+    if (!/[\p{N}.…]/u.test(text) && !IGNORED_WORDS.has(text)) increment(counts, word);
   }
   return [...counts].slice(0, MAX_WORDS);
 }

@@ -8,6 +8,7 @@
  * The entry point is `impactText`. A group's `effect` is `some` or `none`, or `untested` if no operation ran during its
  * faults. A side is a set of clients or of target nodes whose figures differ from the others'.
  */
+import { sumBy } from "../data/sum.ts";
 import { harmedIn, hasSlowerMaximum, hasSlowerMedian, isStaler } from "../metrics/impact/compare.ts";
 import { phases, type FaultImpact, type Impact, type LagUnit } from "../metrics/impact/record.ts";
 import type { OperationImpact, Phase, PhaseFigures, ReplicaCatchUp, SideImpact } from "../metrics/impact/record.ts";
@@ -182,7 +183,7 @@ const longestOutageOf = ({ outages }: FaultImpact) => outages.toSorted((a, b) =>
 function figuresText({ operations }: FaultImpact, hasStaleStep: boolean): string {
   const phase = operations.some(({ during }) => during.operations > 0) ? "during" : "after";
   const sum = (countIn: (figures: PhaseFigures) => number): number =>
-    operations.reduce((total, impact) => total + countIn(impact[phase]), 0);
+    sumBy(operations, (impact) => countIn(impact[phase]));
   const slowestNs = (period: Phase): number =>
     Math.max(0, ...operations.map((impact) => impact[period].latency?.maxNs ?? 0));
   const beforeNote = (text: string): string => (slowestNs("before") === 0 ? "" : ` (before: ${text})`);
@@ -284,7 +285,7 @@ function clientsText(group: FaultImpact, faults: readonly Fault[], facts: Impact
   }
   if (faults.length === 1) clauses.push(overloadText(faults[0]!, outages, utilization));
 
-  const blocked = operations.reduce((total, { during }) => total + during.blocked, 0);
+  const blocked = sumBy(operations, ({ during }) => during.blocked);
   if (blocked > 0) {
     const threshold = formatDuration(floorsFor(facts.fates?.rules?.timeoutNs).partialNs);
     clauses.push(
@@ -420,11 +421,12 @@ export function worstFirst(groups: readonly FaultImpact[]): FaultImpact[] {
 
   // A group whose fault never ends is also charged with the harm of the later groups that have it in the background.
   const totalHarm = (group: FaultImpact): number =>
-    groups
-      .filter((other) => other === group || other.background?.some((fault) => group.faults.includes(fault)))
-      .reduce((sum, other) => sum + directHarm(other), 0);
+    sumBy(
+      groups.filter((other) => other === group || other.background?.some((fault) => group.faults.includes(fault))),
+      (other) => directHarm(other),
+    );
 
-  const outageNs = ({ outages }: FaultImpact): number => outages.reduce((sum, outage) => sum + lengthOf(outage), 0);
+  const outageNs = ({ outages }: FaultImpact): number => sumBy(outages, (outage) => lengthOf(outage));
   const lagNs = ({ catchUp = [] }: FaultImpact): number =>
     Math.max(0, ...catchUp.map(({ afterNs }) => afterNs ?? Number.MAX_SAFE_INTEGER));
 

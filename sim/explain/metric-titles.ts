@@ -1,5 +1,6 @@
 /** A metric's name in words, for a heading. Its key is shown beside it. */
 import { splitKind, splitSlice, type OperationKind } from "../metrics/slices.ts";
+import { capitalized } from "../text/capitalized.ts";
 
 /** The metrics whose key does not read as a title. */
 const TITLES = new Map([
@@ -56,6 +57,6 @@ function titleFromKey(metric: string): string {
   if (parts[0] === "latency") parts.reverse();
 
   const words = parts.join(" ").replace(/[A-Z]/g, (capital) => ` ${capital.toLowerCase()}`);
-  const title = words.charAt(0).toUpperCase() + words.slice(1);
+  const title = capitalized(words);
   return statistic === undefined ? title : `${title}, ${statistic}`;
 }

@@ -1,3 +1,5 @@
+import { addTo } from "../data/maps.ts";
+
 /** The names of endpoints by their number: nodes first, clients after them. */
 export interface Names {
   readonly nodes: readonly string[];
@@ -38,6 +40,6 @@ export function isClient(endpoint: number, names: Names): boolean {
 /** Each node that leads a part, with a title such as `leader of shard-1 and shard-2`. */
 export function partTitles(leaders: Iterable<readonly [part: string, node: string]>): [node: string, title: string][] {
   const parts = new Map<string, string[]>();
-  for (const [part, node] of leaders) if (part !== "") parts.set(node, [...(parts.get(node) ?? []), part]);
+  for (const [part, node] of leaders) if (part !== "") addTo(parts, node, part);
   return Array.from(parts, ([node, own]) => [node, `leader of ${own.sort().join(" and ")}`]);
 }

@@ -1,4 +1,5 @@
 /** Separates an outage that a fault caused from an overload that surrounds it. */
+import { sumBy } from "../data/sum.ts";
 import { overlapOf, type Outage } from "../metrics/outages/outage.ts";
 import { SATURATION_STEP_NS, type Utilization } from "../metrics/utilization.ts";
 import { formatDuration } from "../text/units.ts";
@@ -26,7 +27,7 @@ export function overloadText(
   const outageAtEnd = outages.find((period) => period.fromNs <= endNs && endNs < period.untilNs);
   const after = { fromNs: endNs, untilNs: outageAtEnd?.untilNs ?? endNs };
   const afterNs = outageAtEnd ? Math.min(unavailableNs, after.untilNs - endNs) : 0;
-  const saturatedNs = saturated.reduce((sum, period) => sum + overlapOf(period, after), 0);
+  const saturatedNs = sumBy(saturated, (period) => overlapOf(period, after));
   if (afterNs >= SATURATION_STEP_NS && 2 * saturatedNs >= afterNs) {
     const during = formatDuration(unavailableNs - afterNs);
     return `${during}, then ${formatDuration(afterNs)} under ${wasOverloaded ? "an earlier " : ""}overload`;

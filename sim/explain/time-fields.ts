@@ -1,4 +1,5 @@
 /** Shows the times in a protocol's data with their units. */
+import { mapValues } from "../data/records.ts";
 import { timeKindOf } from "../text/time-names.ts";
 import { formatExactInstant, formatInstant } from "../text/times.ts";
 import { formatDuration } from "../text/units.ts";
@@ -27,9 +28,7 @@ function withTimes(value: unknown, name: string, style: Style): unknown {
   if (Array.isArray(value)) return value.map((item) => withTimes(item, name, style));
   if ("toJSON" in value) return value;
   const isDistribution = "type" in value && typeof value.type === "string" && DISTRIBUTION.test(value.type);
-  return Object.fromEntries(
-    Object.entries(value).map(([key, field]) => [key, withTimes(field, isDistribution ? "ns" : key, style)]),
-  );
+  return mapValues(value, (field, key) => withTimes(field, isDistribution ? "ns" : key, style));
 }
 
 function readable(value: number, name: string, { isFault, stampText }: Style): number | string {

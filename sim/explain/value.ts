@@ -1,4 +1,5 @@
 /** Plain data in a few characters. */
+import { isRecord } from "../data/is-record.ts";
 import { abridge, structureOf } from "../text/abridge.ts";
 import { shorten } from "../text/shorten.ts";
 import { formatBytes } from "../text/units.ts";
@@ -43,7 +44,7 @@ export const fieldText = (field: string, text: string): string => (text.startsWi
 
 /** The same, with `isDryRun false` as `not dry run`. */
 export function describeFields(record: unknown, without: readonly string[] = [], separator = " "): string {
-  if (typeof record !== "object" || record === null || Array.isArray(record)) return formatFields(record);
+  if (!isRecord(record)) return formatFields(record);
   const fields = Object.entries(record).filter(([name]) => !without.includes(name));
   const flags = fields.flatMap(([name, value]) => (typeof value === "boolean" ? [flagText(name, value)] : []));
   const others = formatFields(Object.fromEntries(fields.filter(([, value]) => typeof value !== "boolean")), [], separator);

@@ -1,4 +1,5 @@
 /** The outages of a trace. */
+import { maxOf } from "../data/sum.ts";
 import { Fates } from "../metrics/fates/fates.ts";
 import { findOutages } from "../metrics/outages/find.ts";
 import { lengthOf, type Outage } from "../metrics/outages/outage.ts";
@@ -39,7 +40,7 @@ export class Waits implements TraceSink {
   /** The first outage that is at least half as long as the longest. */
   get first(): Wait | undefined {
     const { outages } = this;
-    const longestNs = outages.reduce((most, outage) => Math.max(most, lengthOf(outage)), 0);
+    const longestNs = maxOf(outages, (outage) => lengthOf(outage), 0);
     const first = outages.find((outage) => lengthOf(outage) * 2 >= longestNs);
     return first && { fromNs: first.fromNs, untilNs: first.untilNs, event: first.endEvent };
   }

@@ -8,6 +8,7 @@
  * faults.
  */
 import { readData, timeText, writeData, type Fields } from "../campaign/shrink/data.ts";
+import { filterEntries } from "../data/records.ts";
 import { STEP_NS } from "../world/schedule/step.ts";
 import { costs } from "./cluster/layout.ts";
 import type { Message } from "./cluster/messages.ts";
@@ -113,7 +114,7 @@ export function counterexampleText({ scenario, workload, levels, stuck }: Setup,
     roles,
     network: keptTransport(scenario.protocol, scenario.world.network),
     duration: timeText((stepCount + 1) * STEP_NS),
-    workload: Object.fromEntries(Object.entries(clients).filter(([, value]) => value !== undefined)),
+    workload: filterEntries(clients, (_, value) => value !== undefined),
     schedule,
     expect: {
       invariants: scenario.invariants === "on" || stuck !== undefined ? true : "off",

@@ -4,6 +4,7 @@
  *
  *     {:index 0, :time 1000, :type :invoke, :process 0, :f :write, :key "k1", :value 7, …}
  */
+import { isRecord } from "../data/is-record.ts";
 import { describeEvent, endpointName, isClient } from "../explain/index.ts";
 import { sessionName } from "../runtime/program.ts";
 import type { Trace } from "../trace/decode.ts";
@@ -124,7 +125,7 @@ function microOperation(value: unknown): string {
 
 /** A poll's records by key. A send names its key as a string, and in EDN a keyword would be another key. */
 function recordsByKey(records: unknown): string {
-  if (typeof records !== "object" || records === null || Array.isArray(records)) return edn(records);
+  if (!isRecord(records)) return edn(records);
   const entries = Object.entries(records).map(([key, ofKey]) => `${edn(key)} ${edn(ofKey)}`);
   return `{${entries.join(", ")}}`;
 }

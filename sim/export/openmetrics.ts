@@ -4,6 +4,7 @@
  * The trace is replayed through a scraper. A *family* is a metric's name and type. An *instrument* is one family with
  * one set of labels, and may have several series, as a histogram does. Its *track* is its samples over the whole run.
  */
+import { getOrAdd } from "../data/maps.ts";
 import { DEFAULT_SCRAPE_INTERVAL_NS } from "../metrics/alerts/config.ts";
 import type { Family } from "../metrics/series/families.ts";
 import { labelsOf, seriesKey } from "../metrics/series/labels.ts";
@@ -138,8 +139,7 @@ function listTracks(replay: ScrapeReplay, mostSamples: number): { tracks: Track[
   let size = 0;
   replay((timeNs, instruments) => {
     for (const instrument of instruments) {
-      const track = tracks.get(keyOf(instrument)) ?? { instrument, rows: [], size: 0 };
-      tracks.set(keyOf(instrument), track);
+      const track = getOrAdd(tracks, keyOf(instrument), () => ({ instrument, rows: [], size: 0 }));
       track.size += instrument.values.length + 1;
       size += instrument.values.length + 1;
       if (size <= mostSamples) track.rows.push(timeNs / NS_PER_MS, ...instrument.values);

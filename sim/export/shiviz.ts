@@ -1,4 +1,5 @@
 /** A log with vector clocks for ShiViz. Its first two lines are the parser and the delimiter that ShiViz's upload reads. */
+import { increment } from "../data/maps.ts";
 import { describeEvent } from "../explain/index.ts";
 import type { Trace } from "../trace/decode.ts";
 import type { EventKind, TraceEvent } from "../trace/event.ts";
@@ -34,7 +35,7 @@ export function* shiviz(trace: Trace, { startMs }: ExportOptions): Chunks {
     const clock = clocks[node];
     if (clock === undefined || SKIPPED.has(kind)) return;
     for (const [host, time] of sent ?? []) clock.set(host, Math.max(time, clock.get(host) ?? 0));
-    clock.set(node, (clock.get(node) ?? 0) + 1);
+    increment(clock, node);
     if (kind === "send") flights.sent(event, new Map(clock));
     const entries = Array.from(clock, ([host, time]) => `${labels[host]}:${time}`);
     const text = oneLine(describeEvent(event, header));

@@ -1,4 +1,5 @@
 /** The metrics of the messages that services pass through a broker. They come from the decoded traffic. */
+import { sumBy } from "../data/sum.ts";
 import { Sample } from "./bounds.ts";
 import type { MetricInfo, MetricValues } from "./metric.ts";
 
@@ -59,7 +60,7 @@ export function measureBrokered(messages: readonly BrokeredMessage[], endNs: num
 
   const values: MetricValues = {
     "brokered.messages": messages.length,
-    "brokered.redeliveries": messages.reduce((sum, { deliveries }) => sum + Math.max(0, deliveries - 1), 0),
+    "brokered.redeliveries": sumBy(messages, ({ deliveries }) => Math.max(0, deliveries - 1)),
     "brokered.backlog.max": largestBacklog(messages),
     "brokered.backlog.last": times.unfinished.count,
   };

@@ -2,6 +2,7 @@
  * What a run would have cost by a price list, and what a million operations cost by it. Clouds bill nodes by the hour,
  * requests by the million, and traffic that crosses the border of a zone or region by the gigabyte (of 10^9 bytes).
  */
+import { sumBy } from "../data/sum.ts";
 import type { MetricInfo, MetricValues } from "./metric.ts";
 
 /** A price list. What has no price is no item. */
@@ -84,7 +85,7 @@ export function costOf(prices: Prices | undefined, quantities: Quantities, answe
     const cost = rounded(quantity * price);
     lines.push({ item, quantity, unit, price, cost, perMillionOperations: perMillion(cost, answered) });
   }
-  const total = rounded(lines.reduce((sum, { cost }) => sum + cost, 0));
+  const total = rounded(sumBy(lines, ({ cost }) => cost));
   return { currency: prices.currency, items: lines, total, perMillionOperations: perMillion(total, answered) };
 }
 

@@ -7,6 +7,7 @@
  * quorum. A leader that resumes, or reaches a quorum again, needs no election, so its absence counts only in the
  * maximum. If a leader is replaced because messages are slow, the time begins when its successor calls the election.
  */
+import { sumBy } from "../data/sum.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import { Histogram } from "./histogram.ts";
 import type { MetricInfo, MetricMoment, MetricValues } from "./metric.ts";
@@ -138,7 +139,7 @@ export function electionValues(
   for (const ns of openNs) times.add(ns);
   const [p50 = null, p99 = null] = times.percentiles(500, 990);
   return {
-    "elections.started": groups.reduce((sum, { started }) => sum + started, 0),
+    "elections.started": sumBy(groups, ({ started }) => started),
     "leader.changes": won,
     "election.time": openNs.length > 0 ? Math.max(...openNs) : (lastElected(groups)?.lastNs ?? null),
     "election.time.p50": p50,

@@ -9,6 +9,8 @@
  * During the run, call `complete` for each completed operation and `fault` for each fault. At its end, call `interrupt`
  * for each pending operation, and then `finish`. Percentiles are per mille, so 900 is the 90th.
  */
+import { getOrAdd } from "../data/maps.ts";
+import { sumBy } from "../data/sum.ts";
 import { Histogram } from "./histogram.ts";
 import { MIN_OUTAGE_NS, MIN_PARTIAL_NS } from "./outages/outage.ts";
 
@@ -42,11 +44,7 @@ export class HungOperations {
   #interrupted: Interrupted[] = [];
 
   complete(name: string, tookNs: number): void {
-    let latencies = this.#latencies.get(name);
-    if (latencies === undefined) {
-      latencies = new Histogram();
-      this.#latencies.set(name, latencies);
-    }
+    const latencies = getOrAdd(this.#latencies, name, () => new Histogram());
     latencies.add(tookNs);
 
     const isPowerOfTwo = (latencies.count & (latencies.count - 1)) === 0;
@@ -89,7 +87,7 @@ export class HungOperations {
    * than the last one served, so the usual limit would miss them.
    */
   #isBacklog(interrupted: readonly Interrupted[], completed: readonly Histogram[]): boolean {
-    const completedCount = completed.reduce((sum, { count }) => sum + count, 0);
+    const completedCount = sumBy(completed, ({ count }) => count);
     const minBacklog = Math.max(MIN_OPERATIONS, BACKLOG_SHARE * completedCount);
     if (interrupted.length < minBacklog) return false;
 

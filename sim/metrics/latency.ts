@@ -1,4 +1,5 @@
 /** How long operations took, over all and by kind. One that timed out or hangs took at least as long as it waited. */
+import { getOrAdd } from "../data/maps.ts";
 import { countOf, formatCount } from "../text/units.ts";
 import { Sample, type LowerBounds } from "./bounds.ts";
 import type { Interrupted } from "./hung.ts";
@@ -92,9 +93,7 @@ export class Latency {
   }
 
   #kind(name: string): Kind {
-    let kind = this.#kinds.get(name);
-    if (kind === undefined) this.#kinds.set(name, (kind = new Kind()));
-    return kind;
+    return getOrAdd(this.#kinds, name, () => new Kind());
   }
 
   #about(metric: string): Kind | undefined {

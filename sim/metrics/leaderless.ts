@@ -1,4 +1,5 @@
 /** The periods without a leader. Events do not show links or voters, so a result keeps these for `explain`. */
+import { getOrAdd } from "../data/maps.ts";
 import { Elections, electionValues, type Absence } from "./elections.ts";
 
 export interface Leaderless extends Absence {
@@ -17,8 +18,7 @@ export function electionTimeAt(periods: readonly Leaderless[], metric: string, n
   const groups = new Map<string, Elections>();
   for (const { part, fromNs, untilNs = Infinity, isElection } of periods) {
     if (fromNs > nowNs || part !== (wanted ?? part)) continue;
-    const group = groups.get(part) ?? new Elections();
-    groups.set(part, group);
+    const group = getOrAdd(groups, part, () => new Elections());
     group.lostAtNs = fromNs;
     if (untilNs > nowNs) continue;
     if (isElection) group.elect(fromNs, { event: untilNs, timeNs: untilNs });

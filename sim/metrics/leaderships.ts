@@ -8,6 +8,7 @@
  * every event that can change it, and `Elections` measures the times in between.
  */
 import type { Evidence } from "../check/evidence.ts";
+import { getOrAdd } from "../data/maps.ts";
 import { formatDuration } from "../text/units.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import type { LowerBounds } from "./bounds.ts";
@@ -155,8 +156,7 @@ export class Leaderships {
   }
 
   #findOrAdd(part: string): Elections {
-    if (!this.#elections.has(part)) this.#elections.set(part, new Elections());
-    return this.#elections.get(part)!;
+    return getOrAdd(this.#elections, part, () => new Elections());
   }
 
   // The results.

@@ -1,3 +1,5 @@
+import { mapValues } from "../data/records.ts";
+
 /** What a metric is: its unit, and what it says in one sentence. */
 export type MetricUnit = "count" | "ratio" | "duration" | "bytes" | "money" | "number";
 
@@ -51,7 +53,7 @@ export interface MetricInfo {
 
 /** Gives a family's metrics their kind, unless they declare another. */
 export const ofKind = (kind: FigureKind, infos: Readonly<Record<string, MetricInfo>>): Record<string, MetricInfo> =>
-  Object.fromEntries(Object.entries(infos).map(([name, info]) => [name, { kind, ...info }]));
+  mapValues(infos, (info) => ({ kind, ...info }));
 
 /** Metrics by name; null where nothing was measured. */
 export type MetricValues = Record<string, number | null>;

@@ -1,4 +1,5 @@
 /** How many operations the clients began, and how they ended. */
+import { getOrAdd } from "../data/maps.ts";
 import { unknownOutcomeOf } from "../record/outcomes.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import type { Invocation, MetricInfo, MetricMoment, MetricValues } from "./metric.ts";
@@ -108,9 +109,7 @@ export class Operations {
   }
 
   tally(f: string): Tally {
-    let tally = this.tallies.get(f);
-    if (tally === undefined) this.tallies.set(f, (tally = { invoked: 0, completed: 0, timedOut: 0, unknown: 0, refused: 0 }));
-    return tally;
+    return getOrAdd(this.tallies, f, () => ({ invoked: 0, completed: 0, timedOut: 0, unknown: 0, refused: 0 }));
   }
 
   answer({ kind, name, reason, time }: TraceEvent): void {

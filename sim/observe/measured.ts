@@ -1,4 +1,5 @@
 /** What a run of a scenario measures. */
+import { mapValues } from "../data/records.ts";
 import { extraPercentiles, Metrics } from "../metrics/index.ts";
 import { isProgram, ownOperationsOf } from "../runtime/program.ts";
 import { nodesByPart } from "../scenario/random/item.ts";
@@ -53,7 +54,7 @@ export function metricsOf(
       isScript: config.workload.script !== undefined || config.schedule !== undefined,
     },
     isAddWins: protocol.drawn?.replicas?.seen !== undefined,
-    partNodes: Object.fromEntries(Object.entries(parts).map(([part, nodes]) => [part, nodes.map(numberOf)])),
+    partNodes: mapValues(parts, (nodes) => nodes.map(numberOf)),
     operationsOnly,
     skipsRoutine,
   });

@@ -1,5 +1,6 @@
 /** The CPU time of this process and all its descendants: a hunt's workers, supervisors, and real programs. */
 import { readFileSync } from "node:fs";
+import { sum } from "../data/sum.ts";
 
 /** Linux reports times in these ticks on every processor. */
 const TICK_MS = 10;
@@ -31,7 +32,7 @@ export function cpuMs(): readonly [self: number, descendants: number] {
   const self = String(process.pid);
   // `cpuUsage` covers this process's own time, so only that of its reaped children is taken from /proc.
   const ticks = [...ticksOf(self).slice(2), ...descendantsOf(self).flatMap(ticksOf)];
-  return [(user + system) / 1000, TICK_MS * ticks.reduce((sum, count) => sum + count, 0)];
+  return [(user + system) / 1000, TICK_MS * sum(ticks)];
 }
 
 /** Returns a function for the CPU milliseconds used since. Call it before killing a worker, whose time is then lost. */

@@ -4,6 +4,7 @@
  * each of the client's requests. A declared reason is preferred.
  */
 import { groupBy } from "../data/group-by.ts";
+import { sumBy } from "../data/sum.ts";
 import type { ReasonType, TypedReason } from "../protocol/live.ts";
 
 /**
@@ -52,7 +53,7 @@ export function declaredReasons(waits: readonly Waiting[]): DeclaredReason[] {
 
 const MAJORITY = 0.5;
 
-const totalNs = (parts: readonly { readonly ns: number }[]): number => parts.reduce((sum, { ns }) => sum + ns, 0);
+const totalNs = (parts: readonly { readonly ns: number }[]): number => sumBy(parts, ({ ns }) => ns);
 
 /** The group of parts with the greatest share of the time. Parts without a key count only towards the total. */
 function longestOf<Part extends { readonly ns: number }, Key>(

@@ -1,4 +1,5 @@
 /** The reference of the faults, from their own descriptions: what each takes, in which units, and where it comes from. */
+import { filterEntries } from "../data/records.ts";
 import { distributionNames } from "../scenario/values/distributions.ts";
 import { faultItem, faultKinds } from "../scenario/format/faults.ts";
 import { defaultText } from "../scenario/reading/json-schema.ts";
@@ -85,7 +86,7 @@ function alternatives(shape: FileShape): string[] {
   if (group === undefined) return [`{ ${keysOf(shape).join(", ")} }`];
   const decided = group.filter((key) => shape.required?.includes(key));
   return (decided.length > 0 ? decided : group.filter((key) => key in shape.fields)).flatMap((chosen) => {
-    const fields = Object.fromEntries(Object.entries(shape.fields).filter(([key]) => key === chosen || !group.includes(key)));
+    const fields = filterEntries(shape.fields, (key) => key === chosen || !group.includes(key));
     return alternatives({ ...shape, fields, oneOf: others, required: [...(shape.required ?? []), chosen] });
   });
 }

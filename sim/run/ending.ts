@@ -1,10 +1,11 @@
 /** How a run ended, which decides whether the checks of its final state apply. */
+import { maxOf } from "../data/sum.ts";
 import type { WorkloadConfig } from "../world/config.ts";
 
 /** When the last operation may begin: of a script that is known, and without clients there is none. */
 export function lastOperationNs({ clients, script, until }: WorkloadConfig): number {
   if (clients === 0) return 0;
-  return script === undefined ? until : script.reduce((last, { at }) => Math.max(last, at), 0);
+  return script === undefined ? until : maxOf(script, ({ at }) => at, 0);
 }
 
 export interface Ending {

@@ -13,6 +13,7 @@
  * Each encoded item starts with the number of events since the previous item, and a byte for its form. A field's
  * change continues with how far back its event is, the node, the field's name, and the change.
  */
+import { addTo } from "../data/maps.ts";
 import { readFieldChange, writeFieldChange } from "./annotations.ts";
 import { type ArrayChange, changeInPlace } from "./change.ts";
 import type { FieldChange, Violation } from "./event.ts";
@@ -87,9 +88,7 @@ class Collector implements ChangeVisitor {
       fields = new Map();
       this.byNode.set(node, fields);
     }
-    const items = fields.get(field);
-    if (items === undefined) fields.set(field, [item]);
-    else items.push(item);
+    addTo(fields, field, item);
   }
 
   violation(position: number, violation: Violation): void {

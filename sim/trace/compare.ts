@@ -5,6 +5,7 @@
  */
 import { type EventField, eventFields, type TraceBlock, type TraceEvent } from "./event.ts";
 import { EventLookup } from "./lookup.ts";
+import { bisect } from "../data/bisect.ts";
 
 export type Comparison =
   /** The same events, by their digest. */
@@ -25,14 +26,7 @@ export function compareRuns(a: EventLookup, b: EventLookup): Comparison {
 
 /** How many blocks from the start are the same in both: as many events with the same digest. Compares O(log blocks) of them. */
 export function commonBlocks(a: readonly TraceBlock[], b: readonly TraceBlock[]): number {
-  let low = 0;
-  let high = Math.min(a.length, b.length);
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (isSameSoFar(a[middle] as TraceBlock, b[middle] as TraceBlock)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return bisect(0, Math.min(a.length, b.length), (block) => isSameSoFar(a[block]!, b[block]!));
 }
 
 /** Only at equal numbers of events do two digests say anything about each other. */

@@ -14,6 +14,7 @@ import { EventColumns, skimEvents, type SkimmingPlan, skimmingPlans } from "./sk
 import { type ByteSource, memorySource } from "./source.ts";
 import { type Upgrade, type UpgradeTable, upgradesFrom } from "./upgrade.ts";
 import { ByteReader, MalformedError } from "./value.ts";
+import { bisect } from "../data/bisect.ts";
 
 export { TraceError } from "./error.ts";
 
@@ -135,14 +136,7 @@ export class Trace {
 
   /** The number of the block that holds an event; the last one for ids beyond the end. */
   blockOf(event: number): number {
-    let low = 0;
-    let high = this.blocks.length;
-    while (high - low > 1) {
-      const middle = (low + high) >> 1;
-      if ((this.blocks[middle] as TraceBlock).event <= event) low = middle;
-      else high = middle;
-    }
-    return low;
+    return bisect(1, this.blocks.length, (block) => this.blocks[block]!.event <= event) - 1;
   }
 
   /**

@@ -7,6 +7,7 @@
  * For each operation, call `onSent`, then `onArrival` when it reaches the broker, and `onReply` when the broker
  * responds. A `Moment` is the id and time of a trace event.
  */
+import { getOrAdd } from "../data/maps.ts";
 import type { Acknowledgement, Delivery, Moment, Operation, Publication } from "./operation.ts";
 
 /** What one consumer group has done with a message. */
@@ -182,8 +183,7 @@ export class MessageLedger {
     const message = this.#find(delivery, group, link) ?? this.#add(delivery, link, timeNs);
     this.#identify(message, delivery, link);
 
-    const consumption = message.groups.get(group) ?? { deliveries: 0 };
-    message.groups.set(group, consumption);
+    const consumption = getOrAdd(message.groups, group, () => ({ deliveries: 0 }));
     consumption.deliveries += 1;
     this.#histories.set(delivery, { message, consumption, attempt: consumption.deliveries });
 

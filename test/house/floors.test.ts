@@ -124,7 +124,8 @@ function isAllowed({ from, to, typesOnly }: Import): boolean {
   if (other === undefined) return true; // A package, or a file that is not code.
   if (own.floor === "protocols" && other.floor === "protocols") return from.split("/")[1] === to.split("/")[1] || /^protocols\/[^/]+\/index\.ts$/.test(to);
   if (own.floor === other.floor) return true;
-  if (/^sim\/data\/(is-record|sum|group-by)\.ts$/.test(to) && own.floor !== "protocols") return true;
+  const isCollectionHelper = /^sim\/data\/(is-record|sum|group-by|maps|records|bisect)\.ts$/.test(to);
+  if (isCollectionHelper && own.floor !== "protocols") return true;
   // Whatever may see a scenario may also see its result, and the readers of the files that it names.
   if (other.floor === "sim/result" || other.floor === "sim/configuration") {
     const seesScenario = own.floor === "sim/scenario" || own.may.includes("sim/scenario");

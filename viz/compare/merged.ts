@@ -1,6 +1,7 @@
 /** Merges two runs into one list of rows: first their common prefix, and then their remaining events, aligned. */
 import { firstAbove, firstAtLeast } from "../model/indexing/columns.ts";
 import { likenesses, type Compared, type Likeness } from "./data.ts";
+import { bisect } from "../../sim/data/bisect.ts";
 
 export class Merged {
   /** How many rows there are. */
@@ -59,14 +60,10 @@ export class Merged {
 
   /** The last row at which neither run is past the given events. */
   rowOf(a: number, b: number): number {
-    let low = 0;
-    let high = this.count;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      const latest = this.latest(middle);
-      if (latest.a <= a && latest.b <= b) low = middle + 1;
-      else high = middle;
-    }
+    const low = bisect(0, this.count, (row) => {
+      const latest = this.latest(row);
+      return latest.a <= a && latest.b <= b;
+    });
     return Math.max(0, low - 1);
   }
 

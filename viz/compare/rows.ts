@@ -11,6 +11,7 @@ import { legendButton } from "../panels/legend.ts";
 import { glyph, likenessLegend, meanings, showLikeness } from "./glyph.ts";
 import type { Merged } from "./merged.ts";
 import type { Side, SideName } from "./side.ts";
+import { bisect } from "../../sim/data/bisect.ts";
 
 /** The height of a line, in pixels. */
 const LINE = 22;
@@ -138,13 +139,7 @@ export class RowsPanel {
 
   /** The item that contains a row, by binary search. */
   #itemOf(row: number): number {
-    let low = 0;
-    let high = this.#items.length - 1;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#items[middle] as number) <= row) low = middle + 1;
-      else high = middle;
-    }
+    const low = bisect(0, this.#items.length - 1, (item) => this.#items[item]! <= row);
     return Math.max(0, low - 1);
   }
 

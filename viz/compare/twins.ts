@@ -3,6 +3,7 @@
  * are twins if their causes are twins and they have the same node and name. So a heartbeat has a twin even if it comes
  * slightly later in the other run.
  */
+import { addTo } from "../../sim/data/maps.ts";
 import { differingFields } from "../../sim/trace/compare.ts";
 import type { EventKind, TraceEvent } from "../../sim/trace/event.ts";
 import type { EventLookup } from "../../sim/trace/lookup.ts";
@@ -41,9 +42,7 @@ export function twinsOf(a: EventLookup, b: EventLookup, from: number, most = MOS
 
   for (let at = 0; at < ofA.twin.length; at += 1) {
     const key = keysA.of(a.at(from + at) as TraceEvent) as string;
-    const others = unmatchedInA.get(key);
-    if (others === undefined) unmatchedInA.set(key, [from + at]);
-    else others.push(from + at);
+    addTo(unmatchedInA, key, from + at);
   }
   // Reversed, so that `pop` returns the earliest event.
   for (const events of unmatchedInA.values()) events.reverse();

@@ -9,6 +9,7 @@
  * values. A hint is a write that a node keeps for another replica. `inner(entry, name)` reads a property, or gives
  * the entry itself if `name` is undefined.
  */
+import { increment } from "../../sim/data/maps.ts";
 import type { AnyProtocol, DrawnReplicas } from "../../sim/protocol.ts";
 import type { Copy } from "./data.ts";
 import { inner, isRecord, type Fields, type Known } from "./fields.ts";
@@ -179,7 +180,7 @@ function textsOf(value: unknown, areSiblings: boolean): string[] {
 function statesByValue(fingerprints: readonly (string | undefined)[]): Map<string, Copy["state"]> {
   const counts = new Map<string, number>();
   for (const fingerprint of fingerprints) {
-    if (fingerprint !== undefined) counts.set(fingerprint, (counts.get(fingerprint) ?? 0) + 1);
+    if (fingerprint !== undefined) increment(counts, fingerprint);
   }
   const most = Math.max(...counts.values());
   const first = [...counts].find(([, count]) => count === most)?.[0];

@@ -5,6 +5,7 @@
  * - at each node: its copy of one key, its log, its queue, and some fields as text;
  * - for the cluster: the links between neighbours, and the nodes' order if they form a row, as in a chain.
  */
+import { increment } from "../../sim/data/maps.ts";
 import { withRoundedTimes } from "../../sim/explain/time-fields.ts";
 import type { Drawn, DrawnLog } from "../../sim/protocol.ts";
 import { livenessOf } from "../model/layout/membership.ts";
@@ -164,7 +165,7 @@ function rowOrder({ row }: Drawn, names: readonly string[], nodes: readonly Fiel
   const votesByJson = new Map<string, number>();
   for (const fields of nodes) {
     const json = JSON.stringify(fields.get(row) ?? []);
-    votesByJson.set(json, (votesByJson.get(json) ?? 0) + 1);
+    increment(votesByJson, json);
   }
   const [winner = "[]"] = [...votesByJson.keys()].sort((a, b) => votesByJson.get(b)! - votesByJson.get(a)!);
 

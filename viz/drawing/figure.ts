@@ -6,6 +6,8 @@
  * the committed prefix, and a reader is a position in it, such as a consumer's offset. Only a partition's log has a
  * name.
  */
+import { increment } from "../../sim/data/maps.ts";
+import { sumBy } from "../../sim/data/sum.ts";
 import { countOf, formatDuration } from "../../sim/text/units.ts";
 import { shortened } from "../panels/cluster/clusterWords.ts";
 import { textWidth } from "../theme.ts";
@@ -113,7 +115,7 @@ const ENTRIES_SHOWN = 18;
 
 function logLines(logs: readonly LogExtent[], around: Around, isShort: boolean): Line[] {
   if (logs.length > 1 && isShort) {
-    const entryCount = logs.reduce((sum, { end }) => sum + end, 0);
+    const entryCount = sumBy(logs, ({ end }) => end);
     return [textLine(`${logs.length} logs, ${countOf(entryCount, "entry")}`)];
   }
 
@@ -128,7 +130,7 @@ function logLines(logs: readonly LogExtent[], around: Around, isShort: boolean):
 function lagText(logs: readonly LogExtent[]): string {
   const behind = new Map<string, number>();
   for (const { end, readers } of logs) {
-    for (const { name, at } of readers) behind.set(name, (behind.get(name) ?? 0) + Math.max(0, end - at));
+    for (const { name, at } of readers) increment(behind, name, Math.max(0, end - at));
   }
   const lagLabels = [...behind]
     .sort((a, b) => b[1] - a[1])

@@ -3,6 +3,7 @@
  * form. Each gets the space of the largest so far, so that nodes do not move with every event. Call `update` first,
  * and then read `rooms` and `linesOf`.
  */
+import { sumBy } from "../../sim/data/sum.ts";
 import type { Run } from "../model/run.ts";
 import type { Drawing, LogExtent, NodeDrawn } from "./data.ts";
 import { linesOf, WIDEST, type Around, type Line } from "./figure.ts";
@@ -79,7 +80,7 @@ export class Figures implements Around {
       width = Math.max(width, ...lines.map((line) => Math.min(WIDEST, Math.ceil(line.width / STEP) * STEP)));
       height = Math.max(
         height,
-        lines.reduce((sum, line) => sum + line.height, 0),
+        sumBy(lines, (line) => line.height),
       );
     }
     return { width, height };

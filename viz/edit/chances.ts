@@ -6,6 +6,7 @@
  * from the results so far.
  */
 import { chanceFrom, chancesAtFirst, MOMENTS, nextMoment, withChance, type Chance } from "../../sim/explain/chances.ts";
+import { errorMessage } from "../../sim/text/errors.ts";
 import type { Changed, ScenarioText } from "../model/wire.ts";
 import { Pool, type Workshop } from "./pool.ts";
 import type { Failed } from "./tasks.ts";
@@ -65,7 +66,7 @@ export class Chances {
       this.failed ??= await this.#reproduce(pool);
       if (this.failed !== undefined) await this.#search(this.failed, pool);
     } catch (error) {
-      this.problem = error instanceof Error ? error.message : String(error);
+      this.problem = errorMessage(error);
     }
     if (this.#pool === pool) this.stop();
   }

@@ -1,4 +1,5 @@
 /** A position in a run, as the user types it: `#4112` is an event, and `7.3s` a time. */
+import { sumBy } from "../../sim/data/sum.ts";
 import { parseDuration, QuantityError } from "../../sim/scenario/values/quantities.ts";
 import { formatInstant, formatStepTimes } from "../../sim/text/times.ts";
 import type { Run } from "../model/run.ts";
@@ -23,7 +24,7 @@ export function targetOf(text: string): Target | undefined {
   const time = text.replaceAll(/^\s*@|\s/g, "").replace(/^\./, "0.");
   if (!/^([\d.]+\p{L}+)+$/u.test(time)) return undefined;
   try {
-    const timeNs = time.match(/[\d.]+\p{L}+/gu)!.reduce((sum, part) => sum + parseDuration(part), 0);
+    const timeNs = sumBy(time.match(/[\d.]+\p{L}+/gu)!, (part) => parseDuration(part));
     const [, decimals = "", unit] = /(?:\.(\d*))?(\p{L}+)$/u.exec(time)!;
     return { timeNs, precisionNs: parseDuration(`1${unit}`) / 10 ** decimals.length };
   } catch (error) {

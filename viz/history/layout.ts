@@ -1,4 +1,5 @@
 /** Where each operation stands: a row a client, and in it a lane for each that was open together with others. */
+import { maxOf, minOf } from "../../sim/data/sum.ts";
 import type { HistoryData, OperationData } from "./data.ts";
 
 export type AxisKind = "order" | "time";
@@ -41,7 +42,7 @@ const CYCLE_GAP = 44;
 export function layoutOf(data: HistoryData, axis: AxisKind): Layout {
   const ends = data.operations.flatMap((operation) => [startOf(operation, axis), endOf(operation, axis) ?? startOf(operation, axis)]);
   const begin = ends.reduce((least, end) => Math.min(least, end), ends[0] ?? 0);
-  const length = ends.reduce((most, end) => Math.max(most, end - begin), 1) * 1.02;
+  const length = maxOf(ends, (end) => end - begin, 1) * 1.02;
   const extentOf = (operation: OperationData): Extent => {
     const end = endOf(operation, axis);
     return { from: startOf(operation, axis) - begin, to: end === undefined ? length : end - begin, isOpen: end === undefined };
@@ -124,7 +125,7 @@ function pointsOf({ witness, hasPoints }: HistoryData, extents: readonly Extent[
 }
 
 function shortest(extents: readonly Extent[], group: readonly number[]): number {
-  return group.reduce((least, operation) => Math.min(least, extents[operation]!.to - extents[operation]!.from), Infinity);
+  return minOf(group, (operation) => extents[operation]!.to - extents[operation]!.from);
 }
 
 /** Which operation a place of the drawing belongs to. */

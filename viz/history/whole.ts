@@ -4,6 +4,7 @@
  * A counterexample (`refutation` or `cycle`) shows why the history violates the consistency level. A witness shows
  * that it satisfies the level: one valid order of the operations, or one for each `part`, such as a session.
  */
+import { sumBy } from "../../sim/data/sum.ts";
 import { h } from "../dom.ts";
 import { themeButton } from "../themeButton.ts";
 import type { HistoryData } from "./data.ts";
@@ -79,7 +80,7 @@ const COMMITS = [/^/, false, "The transactions could have committed in this orde
 
 /** Lists the witness orders as text. That is not needed if the picture shows them as linearization points. */
 function orders({ witness, hasPoints, clients, operations, facts, shows }: HistoryData): HTMLElement | undefined {
-  const size = witness.reduce((sum, { order }) => sum + order.length, 0);
+  const size = sumBy(witness, ({ order }) => order.length);
   if (hasPoints || size === 0) return undefined;
 
   // The first of the header's facts is the level's name.

@@ -2,6 +2,7 @@
  * The messages in flight, as buttons that travel from sender to receiver, and their legend. A "family" is a type of
  * request with its replies, which share a colour. The "terrain" is what the messages' routes must go around.
  */
+import { getOrAdd } from "../../sim/data/maps.ts";
 import { h, setAttribute } from "../dom.ts";
 import { familyOf } from "../model/layout/palette.ts";
 import type { Point } from "./layout.ts";
@@ -61,8 +62,7 @@ export class Messages {
       setAttribute(button, "aria-label", `${sent.message} from ${sent.from} to ${sent.to}${mark ? `, ${mark}` : ""}`);
 
       const link = `${sent.from} ${sent.to}`;
-      const route = this.#routes.get(link) ?? routeOf(from, to, terrain);
-      this.#routes.set(link, route);
+      const route = getOrAdd(this.#routes, link, () => routeOf(from, to, terrain));
       dot.draw({
         color: `--message-${hue}`,
         isReply,

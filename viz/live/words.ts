@@ -2,6 +2,7 @@
  * The wording of a live session's verdicts, and of the comparison between its sides (the clusters that get the same
  * actions). A side's tally counts the operations that ended, completed or returned stale data.
  */
+import { capitalized } from "../../sim/text/capitalized.ts";
 import { countOf, formatDuration } from "../../sim/text/units.ts";
 import { listOf } from "../../sim/explain/value.ts";
 import { ENVIRONMENT, type CheckView, type Guarantee, type Setup, type SideView } from "./wire.ts";
@@ -9,8 +10,7 @@ import { ENVIRONMENT, type CheckView, type Guarantee, type Setup, type SideView 
 /** A smaller ratio between two latencies may be random variation. */
 const CLEARLY_SLOWER = 1.25;
 
-export const verbText = (verb: string): string =>
-  verb === "cas" ? "CAS" : verb.charAt(0).toUpperCase() + verb.slice(1);
+export const verbText = (verb: string): string => (verb === "cas" ? "CAS" : capitalized(verb));
 
 /** Names each side by its protocol, its settings, or both, whichever distinguishes it. A repeated name gets `#2`. */
 export function sideNames(sides: readonly SideView[]): string[] {

@@ -3,6 +3,7 @@
  * at once. What the events say is here for the pages that somebody looks at; the others are asked for, and until they come an
  * event has no name and no node.
  */
+import { getOrAdd } from "../../sim/data/maps.ts";
 import { shortNames } from "../cluster/names.ts";
 import { CLIENTS_TAB } from "../drawing/partitions.ts";
 import { ALERTS_TAB, REQUESTS_TAB, TRANSACTIONS_TAB, ANOMALY_TAB, type Overviews } from "../overviews/data.ts";
@@ -24,6 +25,7 @@ import { newestLeader, type Leader } from "./layout/conflicts.ts";
 import { nodeOrder } from "./layout/nodeOrder.ts";
 import { stateTabs } from "./layout/tabs.ts";
 import { evidenceAt } from "./narrative/evidence.ts";
+import { bisect } from "../../sim/data/bisect.ts";
 
 /** What one may jump to. */
 export type Jump = "fault" | "violation" | "leader";
@@ -113,9 +115,7 @@ export class Run {
   }
 
   axis(kind: AxisKind): Axis {
-    let axis = this.#axes.get(kind);
-    if (axis === undefined) this.#axes.set(kind, (axis = new Axis(kind, this.#time)));
-    return axis;
+    return getOrAdd(this.#axes, kind, () => new Axis(kind, this.#time));
   }
 
   timeOf(event: number): number {
@@ -195,13 +195,7 @@ export class Run {
   /** What a node was at an event. */
   spanAt(node: number, event: number): Span | undefined {
     const spans = this.story.spans[node] ?? [];
-    let low = 0;
-    let high = spans.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((spans[middle] as Span).from <= event) low = middle + 1;
-      else high = middle;
-    }
+    const low = bisect(0, spans.length, (span) => spans[span]!.from <= event);
     return spans[low - 1];
   }
 

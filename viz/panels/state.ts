@@ -1,4 +1,5 @@
 /** What the nodes show, side by side: their logs, their records, or all their fields. */
+import { capitalized } from "../../sim/text/capitalized.ts";
 import { h, setText } from "../dom.ts";
 import { drawnIn } from "../drawing/drawing.ts";
 import { GRAPH_TAB } from "../drawing/graph.ts";
@@ -140,5 +141,5 @@ const tabTitle = (tab: string | undefined): string =>
 /** `matchIndex` as `Match index`. */
 export function titleOf(field: string): string {
   const words = field.replace(/([a-z0-9])([A-Z])/g, "$1 $2").toLowerCase();
-  return words.charAt(0).toUpperCase() + words.slice(1);
+  return capitalized(words);
 }

@@ -10,6 +10,7 @@ import type { Mechanism } from "../../sim/explain/figure/mechanism/model.ts";
 import { mechanismText, operationText } from "../../sim/explain/figure/mechanism/words.ts";
 import { mayBeStaler } from "../../sim/explain/figure/why.ts";
 import { followedText, hasOwnTitle, missText, spreadDetail, spreadTitle } from "../../sim/explain/spread/words.ts";
+import { capitalized } from "../../sim/text/capitalized.ts";
 import { formatInstant } from "../../sim/text/times.ts";
 import { h, setText } from "../dom.ts";
 import { figureIn } from "../panels/plot/outline.ts";
@@ -37,7 +38,7 @@ export function firstClause(text: string): [clause: string, rest: string] {
 /** Capitalizes a text, unless it begins with one of `names` or with an identifier such as `n1`. */
 export function capital(text: string, names: readonly string[]): string {
   const startsWithName = /^[a-z]+[^a-z ]/.test(text) || names.includes(text.split(" ")[0]!);
-  return startsWithName ? text : text.charAt(0).toUpperCase() + text.slice(1);
+  return startsWithName ? text : capitalized(text);
 }
 
 const sentencesOf = (text: string): string[] => text.split(/(?<=\.) /).filter(Boolean);

@@ -1,5 +1,6 @@
 /** The mean over two settings, as a map of colours with the figures in it. */
 import { axisLeft, group as groupBy, max, min, scaleBand, scaleLinear, scaleLog, select, sort, type ScaleBand } from "d3";
+import { sumBy } from "../../sim/data/sum.ts";
 import { h, s } from "../dom.ts";
 import { rampColour } from "./colour.ts";
 import type { CellData, PlotData, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
@@ -89,7 +90,7 @@ function fieldsOf({ cells }: SweepPage, metric: string, [across, up]: readonly [
   return [...groups.values()].map((group): Field => {
     const { at } = group[0]!;
     const measured = group.flatMap(({ figures }) => figures[metric] ?? []);
-    const mean = measured.length === 0 ? null : measured.reduce((sum, one) => sum + estimateOf(one).value, 0) / measured.length;
+    const mean = measured.length === 0 ? null : sumBy(measured, (one) => estimateOf(one).value) / measured.length;
     const isLowerBound = measured.some((one) => estimateOf(one).isLowerBound);
     return { columns: at[across]!, rows: at[up]!, mean, isLowerBound, isWhole: measured.length === group.length && measured.every(({ missing }) => missing === 0), cells: group };
   });

@@ -1,5 +1,6 @@
 /** Means over the values of one setting, each with the band of its interval; a curve for each combination of the others. */
 import { area, line, max, min, scaleLinear, scaleLog, scalePoint, sum, type NumberValue } from "d3";
+import { getOrAdd } from "../../sim/data/maps.ts";
 import { h, s } from "../dom.ts";
 import { curveColour } from "./colour.ts";
 import type { CellData, Figures, PlotData, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
@@ -128,8 +129,7 @@ function curvesOf(page: SweepPage, { metric, by }: PlotData, { placeOf }: Across
   for (const cell of page.cells) {
     const name = cellName(page, cell, others);
     const figures = cell.figures[metric];
-    const points = groups.get(name) ?? [];
-    groups.set(name, points);
+    const points = getOrAdd(groups, name, () => []);
     const x = placeOf(cell);
     if (x !== undefined) points.push({ cell, figures: figures ?? null, x });
   }

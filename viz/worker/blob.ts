@@ -2,6 +2,7 @@
  * Reads a trace piece by piece from the browser's storage or from a server, so that only the requested pieces are in
  * memory. Only the worker imports this file.
  */
+import { maxOf, sumBy } from "../../sim/data/sum.ts";
 import type { ByteSource } from "../../sim/trace/source.ts";
 import type { ServedTrace, TraceFile } from "../model/indexing/served.ts";
 import { readInto } from "./stream.ts";
@@ -69,7 +70,7 @@ export class FileSource implements ByteSource {
     if (this.#backend.stream === undefined) return pieces.forEach(use);
     const pendingStreams: Promise<ReadableStream<Bytes>>[] = [];
     // One buffer is reused for all pieces, so each replaces the whole cache.
-    let buffer = new ArrayBuffer(pieces.reduce((most, { bytes }) => Math.max(most, bytes), 0) + 1);
+    let buffer = new ArrayBuffer(maxOf(pieces, ({ bytes }) => bytes, 0) + 1);
     for (const [at, piece] of pieces.entries()) {
       for (const { bytes, offset } of pieces.slice(at + pendingStreams.length, at + 1 + AHEAD)) {
         const fetched = this.#backend.stream(offset, offset + bytes);
@@ -90,7 +91,7 @@ const covers = ({ bytes, start }: CachedPiece, offset: number, length: number): 
 const ofBytes = (bytes: Bytes): Backend => ({ load: (from, to) => bytes.subarray(from, to) });
 
 export function joined(chunks: readonly Bytes[]): Bytes {
-  const bytes = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));
+  const bytes = new Uint8Array(sumBy(chunks, ({ length }) => length));
   let offset = 0;
   for (const chunk of chunks) {
     bytes.set(chunk, offset);

@@ -12,6 +12,7 @@ import { formatValue } from "../../sim/explain/value.ts";
 import { summaryOf } from "../../sim/diagnose/failure/summary.ts";
 import type { RunResult } from "../../sim/result/result.ts";
 import { flowText } from "../../sim/scenario/reading/written.ts";
+import { errorMessage } from "../../sim/text/errors.ts";
 import type { Trace } from "../../sim/trace/decode.ts";
 import { listText } from "../model/layout/plainText.ts";
 import type { RunSummary } from "../model/narrative/story.ts";
@@ -92,7 +93,7 @@ function withoutSteps(result: RunResult, error: unknown): RunSummary {
     focus: -1,
     course: undefined,
     remarks: remarkLines(remarksOf(result), false),
-    notes: [{ term: "Cause", text: error instanceof Error ? error.message : String(error) }],
+    notes: [{ term: "Cause", text: errorMessage(error) }],
     units: {},
   };
 }

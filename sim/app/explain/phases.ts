@@ -15,6 +15,7 @@ import type { Rerun } from "../../diagnose/rerun.ts";
 import { isDetection } from "../../metrics/detection.ts";
 import type { Evidence } from "./evidence.node.ts";
 import type { Trouble } from "../../campaign/hunt/trouble.ts";
+import { bisect } from "../../data/bisect.ts";
 
 export interface Phase {
   readonly phase: "fault" | "symptom" | "detection" | "reaction" | "fault ends" | "recovery";
@@ -121,13 +122,7 @@ function findEventAt(
   timeNs: number,
   matches: (event: TraceEvent) => boolean,
 ): TraceEvent | undefined {
-  let low = 0;
-  let high = events.count;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((events.at(middle) as TraceEvent).time < timeNs) low = middle + 1;
-    else high = middle;
-  }
+  const low = bisect(0, events.count, (id) => events.at(id)!.time < timeNs);
 
   for (let event = events.at(low); event?.time === timeNs; event = events.at(event.id + 1)) {
     if (matches(event)) return event;

@@ -2,6 +2,7 @@
  * A protocol module of the user's own: bundled in memory by esbuild, because not every supported Node.js reads TypeScript,
  * with `splitbrain` resolved to the running copy, so that there is one `Log` and one `defineProtocol`.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import { isBareSearch } from "../../protocol/search/bare-search.ts";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { isBuiltin, SourceMap } from "node:module";
@@ -193,9 +194,9 @@ const compiled = new WeakMap<Bundle, ReturnType<typeof compileFunction>>();
 function evaluate(bundle: Bundle, library: unknown, kind: ModuleKind): Exports {
   const module: { exports: Exports } = { exports: {} };
   try {
-    const load = compiled.get(bundle) ??
-      compileFunction(withSourceMap(bundle), ["module", "exports", "require"], { filename: bundle.name });
-    compiled.set(bundle, load);
+    const load = getOrAdd(compiled, bundle, () =>
+      compileFunction(withSourceMap(bundle), ["module", "exports", "require"], { filename: bundle.name }),
+    );
     withoutMachine(() => load(module, module.exports, requireFor(bundle.path, library)), true);
     return module.exports;
   } catch (error) {

@@ -17,6 +17,7 @@ import { stemOf, subjectOf } from "../../campaign/journal/subject.ts";
 import { remark } from "../../explain/remarks/remark.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
+import { errorMessage } from "../../text/errors.ts";
 import { loadSource } from "../load/load-scenario.node.ts";
 import { refuseStoredCommands } from "../load/stored-commands.ts";
 import { programState } from "../../platform/program-state.node.ts";
@@ -114,7 +115,7 @@ async function tryRerun(
     planned = await plan();
     refuseStoredCommands(planned.scenario, header.plan.file, allowsCommands);
   } catch (error) {
-    const [reason] = (error instanceof Error ? error.message : String(error)).split("\n");
+    const [reason] = errorMessage(error).split("\n");
     return { scenario: planned?.scenario, obstacle: `its scenario cannot be loaded: ${reason}` };
   }
 

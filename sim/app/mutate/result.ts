@@ -1,6 +1,7 @@
 /** The result of `mutate`, as `--json` prints it (version 1; fields are only ever added). */
 import { isUsable, type Analysis, type MutantVerdict } from "../../campaign/mutation/analysis.ts";
 import type { Mutation } from "../../campaign/mutation/mutation.ts";
+import { sumBy } from "../../data/sum.ts";
 import { likelyShares } from "../../explain/chances.ts";
 
 export type ListedMutant = Pick<Mutation, "file" | "line" | "column" | "operator" | "original" | "replacement">;
@@ -67,8 +68,8 @@ export function mutateResult(
     ...subject,
     original: {
       runs: baseline.length,
-      events: baseline.reduce((sum, { events }) => sum + events, 0),
-      cpuMs: Math.round(baseline.reduce((sum, outcome) => sum + (outcome.cpuMs ?? 0), 0)),
+      events: sumBy(baseline, ({ events }) => events),
+      cpuMs: Math.round(sumBy(baseline, (outcome) => outcome.cpuMs ?? 0)),
       failed: failed.map(({ seed, failures: [first], message = "" }) => ({
         seed,
         message: first ? `${first.name}: ${first.message}` : message,

@@ -1,5 +1,6 @@
 /** The values that one field had in the recorded runs, and those of the fields and entries inside it. */
 import { Log } from "../../data/log.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import { changedKeys, entryOf } from "../../data/readable/entries.ts";
 import { isObject } from "../../data/readable/original.ts";
 import { SortedMap } from "../../data/sorted-map.ts";
@@ -45,7 +46,6 @@ export class ValuePool {
   /** Keys such as `k1` and `n2` are data, and not the names of fields. */
   inner(container: object, key: string): ValuePool {
     const name = isCollection(container) || /\d/.test(key) ? ENTRIES : key;
-    if (!this.#inner.has(name)) this.#inner.set(name, new ValuePool());
-    return this.#inner.get(name)!;
+    return getOrAdd(this.#inner, name, () => new ValuePool());
   }
 }

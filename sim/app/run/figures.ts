@@ -1,4 +1,5 @@
 /** The parts of a run's report about figures: of the clients, and of the cluster. A metric that stayed at zero is left out unless it is expected. */
+import { sumBy } from "../../data/sum.ts";
 import { countOf, formatCount, formatDuration } from "../../explain/index.ts";
 import { outageSymptom, withStatedLength } from "../../explain/outages.ts";
 import { bottleneckText, isBusy } from "../../explain/utilization.ts";
@@ -139,7 +140,7 @@ function outageParts({ outages: listed = [], metrics, facts }: Figures): string[
     return when(Boolean(waitedNs), `none listed, but waits for a failover took ${formatDuration(waitedNs ?? 0)} in total`);
   const last = outages.at(-1)!;
   const longest = outages.reduce((most, outage) => (lengthOf(outage) > lengthOf(most) ? outage : most));
-  const total = formatDuration(outages.reduce((sum, outage) => sum + lengthOf(outage), 0));
+  const total = formatDuration(sumBy(outages, (outage) => lengthOf(outage)));
   const partial = outageScope(longest);
   const lengths = outages.length === 1 ? total : `${total} in total, the longest ${formatDuration(lengthOf(longest))}`;
   return [`${outages.length}, lasting ${lengths}${partial}`, ...when(last.isOpen, last.isOnlyDelay ? "until the workload ended" : "no recovery")];
@@ -148,7 +149,7 @@ function outageParts({ outages: listed = [], metrics, facts }: Figures): string[
 /** ` of the metadata group`, if only parts of the protocol hold elections. They say nothing about a partition's leader. */
 function electingParts({ metrics }: Figures): string {
   const parts = Object.entries(metrics).filter(([name, count]) => name.endsWith(".elections.started") && (count ?? 0) > 0);
-  if (parts.length === 0 || parts.reduce((sum, [, count]) => sum + (count ?? 0), 0) !== metrics["elections.started"]) return "";
+  if (parts.length === 0 || sumBy(parts, ([, count]) => count ?? 0) !== metrics["elections.started"]) return "";
   return parts.length === 1 ? ` of the ${parts[0]?.[0].split(".")[0]} group` : " of a group";
 }
 

@@ -4,6 +4,7 @@
  *
  * The mask has the secret's length, so that `Content-Length` and the lengths in binary protocols stay right.
  */
+import { maxOf } from "../../data/sum.ts";
 import { layersOf, positionsBefore } from "../../trace/escapes.ts";
 import {
   forEachCandidate,
@@ -17,6 +18,7 @@ import type { Fingerprint } from "../../trace/fingerprints.ts";
 import { credentialsIn } from "./credentials.ts";
 import { Pieces } from "./pieces.ts";
 import { rewriteDescription } from "../../scenario/services/secrets.ts";
+import { addTo } from "../../data/maps.ts";
 
 /** Returns a text of the same length. */
 export type Rewrite = (text: string) => string;
@@ -28,11 +30,6 @@ const ELLIPSIS = /^['" ]?(…|\.\.\.)/;
  * no exceptions, and also applies to base64 and hex.
  */
 const MIN_UNMARKED_LENGTH = 16;
-
-function addTo<Item>(lists: Map<number, Item[]>, key: number, item: Item): void {
-  if (!lists.has(key)) lists.set(key, []);
-  lists.get(key)!.push(item);
-}
 
 /** How many characters of the secret are at this position: all, those before it was truncated, or 0. */
 function matchedLength(text: string, at: number, secret: string): number {
@@ -172,7 +169,7 @@ export class Secrets {
       const secrets = [...this.#spellings.values()].flat();
       matches.push({
         at,
-        length: secrets.reduce((most, secret) => Math.max(most, resumedLength(text, at, secret)), 0),
+        length: maxOf(secrets, (secret) => resumedLength(text, at, secret), 0),
       });
     }
 

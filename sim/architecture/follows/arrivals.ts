@@ -15,6 +15,7 @@
  *
  * A write either sets a `value`, or is an `add` with an `amount` and no `value`. A `Use` is one declared store.
  */
+import { addTo } from "../../data/maps.ts";
 import { equal, type Value } from "../../protocol.ts";
 import { outside } from "../../protocol/parts.ts";
 import type { ScannedRow } from "../../protocol/parts/scan.ts";
@@ -213,8 +214,7 @@ export class ArrivalTracker {
 
     changes.push(change);
     byCause.set(write.cause, [...(byCause.get(write.cause) ?? []), change]);
-    if (!pending.has(write.key)) pending.set(write.key, []);
-    pending.get(write.key)!.push(change);
+    addTo(pending, write.key, change);
     listener.notify("made", change);
 
     // The request may have written the copy first.

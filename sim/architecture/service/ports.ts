@@ -5,6 +5,7 @@
  * Wrong arguments throw a MisuseError.
  */
 import { freeze } from "../../data/freeze.ts";
+import { mapValues } from "../../data/records.ts";
 import type { Reply, Value } from "../../protocol.ts";
 import { MisuseError } from "../../runtime/forbidden.ts";
 import { didYouMean } from "../../scenario/reading/diagnostics.ts";
@@ -73,7 +74,7 @@ function copyOf(value: unknown): unknown {
   if (typeof value !== "object" || value === null || Object.isFrozen(value)) return value ?? null;
   if (Array.isArray(value)) return value.map(copyOf);
   if (Object.getPrototypeOf(value) !== Object.prototype) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, copyOf(item)]));
+  return mapValues(value, (item) => copyOf(item));
 }
 
 /** A mutable deep copy. What the stores hold is frozen, and a handler may change the row that it has read. */
@@ -81,7 +82,7 @@ export function ownCopy(value: unknown): any {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map(ownCopy);
   if (Object.getPrototypeOf(value) !== Object.prototype) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, ownCopy(item)]));
+  return mapValues(value, (item) => ownCopy(item));
 }
 
 /** Validates the options in a call's last argument: a write's conditions, a message's headers or a scan's range. */

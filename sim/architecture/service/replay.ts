@@ -18,6 +18,7 @@ import { isShortSleep } from "../../runtime/architecture.ts";
 import { isForbidden, MisuseError, type ForbiddenError } from "../../runtime/forbidden.ts";
 import { placeOfThrow } from "../../runtime/thrown.ts";
 import { didYouMean } from "../../scenario/reading/diagnostics.ts";
+import { errorMessage } from "../../text/errors.ts";
 import type { CallReply, HandlerReceived } from "../../trace/architecture.ts";
 import { dotted, type Delivery } from "../messages.ts";
 import type { HandlerInput, PendingCall } from "../types.ts";
@@ -238,7 +239,7 @@ export class Replayer {
         if (this.#misuse === undefined && call !== undefined) return withoutYield(call);
         throw this.#misuse ?? withHandlerAdvice(error);
       }
-      progress = { type: "threw", error: error instanceof Error ? error.message : String(error) };
+      progress = { type: "threw", error: errorMessage(error) };
     }
 
     if (this.#misuse !== undefined) throw this.#misuse;

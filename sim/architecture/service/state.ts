@@ -4,6 +4,7 @@
  * A *task* is one execution of a handler, and a *call* is its request to a store, a broker or a service. A call has one
  * or more *attempts*. A *use* names a store or broker, and a *feed* is a database's stream of changes.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import { SortedMap, type NodeId, type Reply, type Request, type Value } from "../../protocol.ts";
 import type { CallRequest, Changes, Delivery, FeedPosition, HostCtx } from "../messages.ts";
 import type { Service, Wiring } from "../wiring.ts";
@@ -125,11 +126,7 @@ const servers = new WeakMap<HostCtx, Map<string, readonly NodeId[]>>();
 
 /** The nodes that take calls to a store, broker or service. Cached for each context. */
 export function serversOf({ wiring, ctx }: Instance, target: string): readonly NodeId[] {
-  let known = servers.get(ctx);
-  if (known === undefined) {
-    known = new Map();
-    servers.set(ctx, known);
-  }
+  const known = getOrAdd(servers, ctx, () => new Map());
   if (!known.has(target)) {
     const roles = wiring.uses[target]?.serving ?? [target];
     known.set(

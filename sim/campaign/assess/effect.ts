@@ -1,5 +1,6 @@
 /** What one run's fault did to its clients. It is a function of the run's record. Times are nanoseconds. */
 import { countBelow } from "../../data/count-below.ts";
+import { maxOf, sum, sumBy } from "../../data/sum.ts";
 import type { Downtime } from "../../metrics/outages/downtime.ts";
 import type { RunRecord } from "../../record/record.ts";
 import type { Fates } from "../../metrics/fates/fates.ts";
@@ -141,7 +142,7 @@ class Sample {
 
 /** The share is that of the operations outside the longest total outage. */
 function partialOf(sample: Sample, spans: readonly Window[], wholeNs: number): Interruption["partial"] {
-  const lengthNs = spans.reduce((sum, span) => sum + lengthOf(span), 0);
+  const lengthNs = sumBy(spans, (span) => lengthOf(span));
   if (lengthNs < wholeNs + Math.max(MIN_PARTIAL_NS, wholeNs / 2)) return undefined;
   const sent = spans.flatMap((span) => sample.sentIn(span));
   const [ofAll, ofWhole] = [sample.unserved(sent).length / sent.length, wholeNs / lengthNs];
@@ -176,7 +177,7 @@ function interruptionOf(kind: "writes" | "reads", { fates, outages }: Downtime, 
     return { recovery, share, isWhole: !sample.hasSuccessIn(window!) };
   });
   const [worst] = lasting;
-  const lengthNs = spans.reduce((sum, span) => sum + lengthOf(span), 0);
+  const lengthNs = sumBy(spans, (span) => lengthOf(span));
   const partial = worst
     ? !worst.isWhole && { lengthNs, share: worst.share, recovery: worst.recovery }
     : partialOf(sample, spans, wholeNs);
@@ -206,7 +207,7 @@ function lossOf(run: Run, { log, record }: Fates): Loss | null {
   const earlyNs = firstNs + (record.faults.firstNs - firstNs) / 10;
   return {
     count,
-    spanNs: times.length === 0 ? null : gaps.reduce((sum, ns) => sum + ns, 0),
+    spanNs: times.length === 0 ? null : sum(gaps),
     ...(times.length > 0 && record.faults.firstNs < Infinity && { beforeFaultNs: record.faults.firstNs - times[0]! }),
     isFromStart: times.length > MIN_AFFECTED && times[0]! <= earlyNs && record.faults.firstNs < Infinity,
     isUntilRepair: late !== undefined && acks.filter((ns) => isIn(late, ns)).length >= MIN_AFFECTED,
@@ -225,7 +226,7 @@ function stalestOf(run: Run, { log }: Fates): number {
 function consumersOf({ options }: Run, record: RunRecord): Pick<Effect, "consumers"> {
   const { waits = [] } = options.sinks?.find((sink) => sink instanceof ConsumerWaits) ?? {};
   const late = lateWindow(record);
-  const lagNs = waits.reduce((most, wait) => Math.max(most, lengthOf(wait)), 0);
+  const lagNs = maxOf(waits, (wait) => lengthOf(wait), 0);
   const isUntilRepair = waits.some(({ fromNs, untilNs }) => late && fromNs < late.fromNs && untilNs > late.untilNs);
   return waits.length === 0 ? {} : { consumers: { lagNs, isUntilRepair } };
 }

@@ -1,4 +1,5 @@
 /** What a campaign would have found: the same runs of each of the protocol's mutants, and what caught each of them. */
+import { filterEntries } from "../../data/records.ts";
 import type { AnyProtocol, Mutant } from "../../protocol.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import { writtenText } from "../../scenario/reading/written.ts";
@@ -48,7 +49,7 @@ export interface Unmet {
 export function unmetBy({ world: { options, workload } }: Pick<Scenario, "world">, { needs = {}, asks = [] }: Mutant): Unmet {
   const given = options as { readonly [name: string]: unknown };
   const isAsked = (f: string): boolean => workload.clients === 0 || (workload.script ?? workload.operations).some((one) => one.f === f);
-  return { needs: Object.fromEntries(Object.entries(needs).filter(([name, value]) => given[name] !== value)), asks: asks.filter((f) => !isAsked(f)) };
+  return { needs: filterEntries(needs, (name, value) => given[name] !== value), asks: asks.filter((f) => !isAsked(f)) };
 }
 
 export const isMet = ({ needs, asks }: Unmet): boolean => Object.keys(needs).length + asks.length === 0;

@@ -1,4 +1,5 @@
 /** A ranked design's capacity over its seeds, and the extrapolation to a target rate. */
+import { sumBy } from "../../data/sum.ts";
 import type { DesignSweep } from "../design/design.ts";
 import type { RankedCell } from "../design/ranking.ts";
 import type { Outcome } from "../jobs/job.ts";
@@ -23,7 +24,7 @@ export function capacityOf(runs: readonly Outcome[]): CapacityFound | undefined 
     .flatMap(({ kind, capacity }) => (kind === "pass" && capacity) || [])
     .sort((a, b) => a.rate - b.rate);
   const median = found[(found.length - 1) >> 1];
-  return median && { ...median, rate: found.reduce((sum, { rate }) => sum + rate, 0) / found.length };
+  return median && { ...median, rate: sumBy(found, ({ rate }) => rate) / found.length };
 }
 
 /** The report, the page and the JSON all ask, and an extrapolation takes a moment. */

@@ -4,6 +4,8 @@
  * nodes, and variant N is the run with the Nth *loss*, such as that of a node or a region. A `Criterion` ranks designs,
  * by a measured metric or by one of their settings.
  */
+import { getOrAdd } from "../../data/maps.ts";
+import { sumBy } from "../../data/sum.ts";
 import type { Outcome } from "../jobs/job.ts";
 import { pooledPercentile } from "../statistics/pooled.ts";
 import type { Criterion, DesignPlan, Loss } from "./design.ts";
@@ -60,7 +62,7 @@ export function estimateOf(criterion: Criterion, runs: readonly Outcome[]): Esti
   const values = valuesOf(criterion, runs);
   if (values.length === 0) return undefined;
   // The mean is computed from differences, so that equal values give exactly that value, without a rounding error.
-  const value = values[0]! + values.reduce((sum, sample) => sum + (sample - values[0]!), 0) / values.length;
+  const value = values[0]! + sumBy(values, (sample) => sample - values[0]!) / values.length;
   return { value, isLowerBound: runs.some((run) => hasLowerBound(criterion, run)) };
 }
 
@@ -114,8 +116,7 @@ export class Candidate {
 
   /** Over all its healthy runs. */
   estimate(criterion: Criterion): Estimate | undefined {
-    if (!this.#estimates.has(criterion)) this.#estimates.set(criterion, estimateOf(criterion, this.healthy));
-    return this.#estimates.get(criterion);
+    return getOrAdd(this.#estimates, criterion, () => estimateOf(criterion, this.healthy));
   }
 
   /**

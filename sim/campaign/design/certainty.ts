@@ -10,6 +10,7 @@
  *   next designs, its *rivals*, are hunted too. A *resistant* rival passed its hunt.
  * - A *model limit* is unrelated to those: a remark that the protocol's model differs from the real system.
  */
+import { minOf } from "../../data/sum.ts";
 import { figure } from "../../explain/estimates.ts";
 import { countOf, formatCount, listOf } from "../../explain/index.ts";
 import type { Outcome } from "../jobs/job.ts";
@@ -34,7 +35,7 @@ export function reservationOf(plan: DesignSweep, ranking: Ranking, rows: readonl
   const brokenZeros = broken
     .map(({ metric }) => metric)
     .filter((name) => plan.cells[ranking.best!.cell]!.zeroLimits?.includes(name));
-  const fewestRuns = rows.reduce((fewest, { runCount }) => Math.min(fewest, runCount), Infinity);
+  const fewestRuns = minOf(rows, ({ runCount }) => runCount);
   const discarded = Math.max(0, ...rows.map(discardedIn));
   const [modelLimit] = avoidableModelLimits(ranking);
 

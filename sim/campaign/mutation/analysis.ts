@@ -5,6 +5,7 @@
  * A mutation infects a run if the mutated code is executed and would have another value. Any other run would be the
  * same as the original's. The runs of the original are the baseline.
  */
+import { sumBy } from "../../data/sum.ts";
 import { seedAt } from "../jobs/seeds.ts";
 import type { Executor } from "../jobs/executor.ts";
 import type { Job, Outcome } from "../jobs/job.ts";
@@ -191,7 +192,7 @@ function catchOf(outcome: MutationOutcome, earlier: readonly MutationOutcome[]):
     message: failure?.message ?? outcome.message ?? "",
     seed: outcome.seed,
     afterRuns: runs.length,
-    afterEvents: runs.reduce((sum, { events }) => sum + events, 0),
-    afterCpuMs: Math.round(runs.reduce((sum, { cpuMs = 0 }) => sum + cpuMs, 0)),
+    afterEvents: sumBy(runs, ({ events }) => events),
+    afterCpuMs: Math.round(sumBy(runs, ({ cpuMs = 0 }) => cpuMs)),
   };
 }

@@ -9,6 +9,7 @@
 import { parse } from "@babel/parser";
 import * as t from "@babel/types";
 import { Instrumenter } from "@stryker-mutator/instrumenter";
+import { addTo } from "../../data/maps.ts";
 import type { Mutation, SourceFile, Span, Switch } from "./mutation.ts";
 import { excludedNodes, keyOf, walk } from "./scope.ts";
 
@@ -54,7 +55,7 @@ async function strykerChanges(files: readonly SourceFile[]): Promise<Map<string,
     if (!USED_OPERATORS.includes(mutatorName)) continue;
     // `fileName` is the input's index, as in `3.ts`.
     const place = spanKey(files[parseInt(fileName)]?.name ?? "", location.start, location.end, 0);
-    changes.set(place, [...(changes.get(place) ?? []), { operator: mutatorName, replacement }]);
+    addTo(changes, place, { operator: mutatorName, replacement });
   }
   return changes;
 }

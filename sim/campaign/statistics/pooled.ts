@@ -2,6 +2,8 @@
  * A percentile of the operations of all runs together, with a 95% confidence interval. For example, the pooled p99
  * of 20 runs with 500 operations each is the 9,900th smallest of their 10,000 latencies.
  */
+import { increment } from "../../data/maps.ts";
+import { sumBy } from "../../data/sum.ts";
 import { LEAST_NUMBERS, studentQuantile } from "./bootstrap.ts";
 import type { OpenInterval } from "./rank.ts";
 
@@ -23,7 +25,7 @@ export interface Pooled {
 /** In order, with equal values combined. */
 export function combined(frequencies: Frequencies): Frequencies {
   const counts = new Map<number, number>();
-  for (const [value, count] of frequencies) counts.set(value, (counts.get(value) ?? 0) + count);
+  for (const [value, count] of frequencies) increment(counts, value, count);
   return [...counts].sort(([a], [b]) => a - b);
 }
 
@@ -48,7 +50,7 @@ function atRank(inOrder: Frequencies, rank: number): number | null {
  * others. If the percentile falls among those, only a lower bound is known.
  */
 export function pooledPercentile(runs: readonly RunSample[], perMille: number): Pooled | undefined {
-  const operations = runs.reduce((sum, run) => sum + sizeOf(run), 0);
+  const operations = sumBy(runs, (run) => sizeOf(run));
   if (operations === 0) return undefined;
   // Whole numbers keep a rounding error from raising the rank.
   const rank = Math.ceil((Math.round(perMille * 1000) * operations) / 1e6);
@@ -72,7 +74,6 @@ function rankMargin(runs: readonly RunSample[], value: number, operations: numbe
   const below = runs.map(({ finished }) => countUpTo(finished, value));
   const share = below.reduce((sum, count) => sum + count) / operations;
   const residuals = runs.map((run, at) => below[at]! - share * sizeOf(run));
-  const variance =
-    (residuals.reduce((sum, residual) => sum + residual * residual, 0) * runs.length) / (runs.length - 1);
+  const variance = (sumBy(residuals, (residual) => residual * residual) * runs.length) / (runs.length - 1);
   return studentQuantile(runs.length - 1) * Math.sqrt(Math.max(variance, operations * quantile * (1 - quantile)));
 }

@@ -1,5 +1,6 @@
 /** A sweep as `sweep --json` prints it (version 1; fields are only ever added). */
 import type { VerdictKind } from "../../check/verdict.ts";
+import { mapValues } from "../../data/records.ts";
 import type { PooledGaps } from "../tally/gaps.ts";
 import type { RemarkOfRuns } from "../tally/tally.ts";
 import type { Difference } from "./difference.ts";
@@ -71,7 +72,7 @@ export const cellsJson = (cells: readonly SweptCell[]): SweptCellJson[] =>
     notes: [...samples.notes.values()],
     remarks: samples.tally.remarks,
     checkGaps: samples.gaps.report().checkGaps,
-    metrics: Object.fromEntries(Object.entries(metrics).map(([metric, summary]) => [metric, summary && summaryJson(summary, unitOf(metric) === "duration")])),
+    metrics: mapValues(metrics, (summary, metric) => summary && summaryJson(summary, unitOf(metric) === "duration")),
   }));
 
 const COUNTS = new Set(["measured", "missing", "pairs", "correlation", "lowerBounds", "bound", "operations", "isLowerBound"]);
@@ -82,7 +83,9 @@ function summaryJson(summary: object, isDuration: boolean): { [figure: string]: 
   for (const [figure, value] of Object.entries(summary) as [string, unknown][]) {
     if (value === undefined || figure === "noise") continue;
     if (figure === "difference" || figure === "pooled") json[figure] = summaryJson(value as object, isDuration);
-    else if (figure === "differences") json[figure] = Object.fromEntries(Object.entries(value as object).map(([path, one]) => [path, one && summaryJson(one as Difference, isDuration)]));
+    else if (figure === "differences") {
+      json[figure] = mapValues(value as object, (one) => one && summaryJson(one as Difference, isDuration));
+    }
     else if (COUNTS.has(figure) || !isDuration) json[figure] = value;
     else json[`${figure}Ns`] = rounded(value);
   }

@@ -10,6 +10,7 @@
  * - A *remark* is any other note on a run. Its severity "harm" means damage, such as lost writes, that no
  *   expectation covers.
  */
+import { sumBy } from "../../data/sum.ts";
 import { countOf, formatCount, listOf } from "../../explain/index.ts";
 import { bySeriousness, remarkKey } from "../../explain/remarks/remark.ts";
 import { MOST_REMARKS } from "../../explain/remarks/words.ts";
@@ -122,7 +123,7 @@ export function sweepNotes(plan: SweepPlan, cells: readonly SweptCell[], mostRem
   const ranked = cells.flatMap(({ samples }) => samples.tally.remarks).sort(bySeriousness);
   const remarks = [...new Set(ranked.map(remarkKey))].flatMap((key) => merged.get(key) ?? []);
 
-  const total = cells.reduce((sum, cell) => sum + cell.runs, 0);
+  const total = sumBy(cells, (cell) => cell.runs);
   // The warning about mixed definitions is pointless if another release recorded every run.
   const isRedefinedInAll = ({ kind, runs }: Note): boolean => kind === "redefined" && runs === total;
   const shown = shownMetrics(plan, cells);
@@ -195,7 +196,7 @@ function noteText(
   labelOf: (cell: SweptCell) => string,
 ): string {
   const affected = cells.filter(({ samples }) => samples.notes.has(key));
-  const total = affected.reduce((sum, cell) => sum + cell.runs, 0);
+  const total = sumBy(affected, (cell) => cell.runs);
   const firstLabel = `\`${labelOf(affected[0]!)}\``;
   const isSingleCell = affected.length === 1;
 

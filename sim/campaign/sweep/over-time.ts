@@ -1,4 +1,5 @@
 /** Combines the bins of a sweep's runs into its figure over time: a curve for each cell, and the periods of faults. */
+import { sumBy } from "../../data/sum.ts";
 import { describeFault } from "../../explain/fault.ts";
 import { faultNoun } from "../../explain/links.ts";
 import type { Curve, Levels, OverTimeFigure, Scope, Series, SeriesGroup } from "../../explain/over-time/model.ts";
@@ -69,7 +70,7 @@ export function overTimeFigure(subject: FigureSubject, swept: readonly SweptCell
     baseline: nameOf(swept[0]!),
     omitted: swept.filter((cell) => !drawn.includes(cell)).map((cell) => nameOf(cell)),
     widthsNs: [...new Set(drawn.flatMap(runsOf).map(({ widthNs }) => widthNs))].sort((a, b) => a - b),
-    runs: { drawn: spans.length, total: drawn.reduce((sum, { runs }) => sum + runs, 0) },
+    runs: { drawn: spans.length, total: sumBy(drawn, ({ runs }) => runs) },
     timeoutNs: timeouts.size === 1 ? [...timeouts][0] : undefined,
   };
 }

@@ -8,6 +8,7 @@
  * `withPhaseControls` runs them after the sweep, and `phaseWarnings` reports the result. A cell is one combination
  * of the sweep's settings, and its `differences` compare it with other cells.
  */
+import { mapValues } from "../../data/records.ts";
 import { formatMeasured } from "../../metrics/index.ts";
 import type { TimerPhase } from "../../result/sweep-facts.ts";
 import { formatDuration } from "../../scenario/values/quantities.ts";
@@ -129,9 +130,7 @@ function withUnknownDifferences(summary: Summary): Summary {
     ...summary,
     ...(difference && { difference: asUnknown(difference) }),
     ...(differences && {
-      differences: Object.fromEntries(
-        Object.entries(differences).map(([path, difference]) => [path, asUnknown(difference)]),
-      ),
+      differences: mapValues(differences, (difference) => asUnknown(difference)),
     }),
   };
 }

@@ -2,6 +2,7 @@
  * Describes what a sweep simulated, in rows such as "nodes: 3 nodes (1 in eu, 2 in us)". A cell is one combination of
  * the settings that the sweep varies. A fact that differs between cells has one line for each of its values.
  */
+import { sumBy } from "../../data/sum.ts";
 import { describeFault } from "../../explain/fault.ts";
 import { countOf, formatDuration, listOf } from "../../explain/index.ts";
 import { splitPeriod } from "../../metrics/periods.ts";
@@ -19,7 +20,7 @@ function nodesText({ nodes }: CellSetup): string {
   const roles = [...new Set(nodes.map(({ role }) => role))];
   const roleTexts = roles.map((role) => {
     const groups = nodes.filter((group) => group.role === role);
-    const total = groups.reduce((sum, { count }) => sum + count, 0);
+    const total = sumBy(groups, ({ count }) => count);
     const places = groups.filter(({ zone }) => zone !== "").map(({ zone, count }) => `${count} in ${zone}`);
     const noun = role === "" ? "node" : `${role} node`;
     return `${countOf(total, noun)}${places.length > 0 ? ` (${places.join(", ")})` : ""}`;

@@ -1,6 +1,7 @@
 /** What a container held, value by value: who added it, who took it out, who saw it there. For values that are added once. */
 import type { Operation } from "../history.ts";
 import { valueText } from "../models/model.ts";
+import { bisect } from "../../data/bisect.ts";
 
 /** The names of a container's operations. What `remove` and `look` return is the value; null where there was none. */
 export interface Names {
@@ -87,13 +88,7 @@ export function joined(intervals: readonly (readonly [from: number, to: number])
 
 /** The first instant of an operation that lies inside no interval; undefined where there is none. */
 export function gapFor({ invoked, returned }: Pick<Operation, "invoked" | "returned">, union: readonly (readonly [from: number, to: number])[]): number | undefined {
-  let low = 0;
-  let high = union.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (union[middle]![0] < invoked) low = middle + 1;
-    else high = middle;
-  }
+  const low = bisect(0, union.length, (at) => union[at]![0] < invoked);
   const instant = Math.max(invoked, union[low - 1]?.[1] ?? -Infinity);
   return instant < returned ? instant : undefined;
 }

@@ -4,6 +4,7 @@ import { addAll } from "../lists.ts";
 import { Cover } from "./cover.ts";
 import type { Held } from "./held.ts";
 import type { Ranks } from "./ranks.ts";
+import { bisect } from "../../data/bisect.ts";
 
 /** Times are ranks. */
 export interface Standing {
@@ -168,11 +169,6 @@ export class Pile {
 
 /** Into a falling list. */
 function insert(list: number[], number: number): void {
-  let low = 0;
-  for (let high = list.length; low < high; ) {
-    const middle = (low + high) >>> 1;
-    if (list[middle]! > number) low = middle + 1;
-    else high = middle;
-  }
+  const low = bisect(0, list.length, (at) => list[at]! > number);
   list.splice(low, 0, number);
 }

@@ -4,11 +4,11 @@
  * change answers with a sum, and all go in one direction, the answers also say in which order they came.
  */
 import type { Operation } from "../history.ts";
-import { lessThan } from "../lists.ts";
 import type { Count } from "../models/model.ts";
 import { compareWhole, negative, plus, type Whole } from "../whole.ts";
 import { Precedence } from "./precedence.ts";
 import { FAIL, type FastOutcome, type FastWay, UNDECIDED } from "./way.ts";
+import { countBelow } from "../../data/count-below.ts";
 
 type CountOf = (operation: Operation) => Count;
 
@@ -49,7 +49,7 @@ class Sums {
   }
 
   before(position: number): { readonly up: Whole; readonly down: Whole } {
-    const count = lessThan(this.#at, position);
+    const count = countBelow(this.#at, position);
     return { up: this.#up[count]!, down: this.#down[count]! };
   }
 }

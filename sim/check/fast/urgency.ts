@@ -5,6 +5,7 @@
  */
 import type { Operation } from "../history.ts";
 import { type Contents, type Held, spanOf } from "./held.ts";
+import { bisect } from "../../data/bisect.ts";
 
 /** The pushes of values that nobody is known to have taken, and that cannot stay in an order like this one, the most urgent first. */
 export function leavingIn(order: readonly Operation[], { held }: Contents): readonly Operation[] {
@@ -64,12 +65,7 @@ class Windows {
   }
 
   placesFor({ invoked, returned }: Operation): number[] {
-    let low = 0;
-    for (let high = this.#firstReturn.length - 1; low < high; ) {
-      const middle = (low + high) >>> 1;
-      if (this.#firstReturn[middle]! < invoked) low = middle + 1;
-      else high = middle;
-    }
+    const low = bisect(0, this.#firstReturn.length - 1, (at) => this.#firstReturn[at]! < invoked);
     const places: number[] = [];
     for (let place = low; place < this.#lastInvoked.length && this.#lastInvoked[place]! < returned; place++) places.push(place);
     return places;

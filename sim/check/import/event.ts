@@ -1,4 +1,5 @@
 /** One event of a history as a JSON object: what its fields may be. */
+import { isRecord } from "../../data/is-record.ts";
 import type { HistoryEvent, OperationType } from "../history.ts";
 import { isVersion, type Version } from "../version.ts";
 import type { Placed } from "./json-places.ts";
@@ -24,7 +25,7 @@ export interface Misplaced {
  * there is one object, without a `time` the history has none.
  */
 export function eventOf(value: unknown, names: Names, times: Times): HistoryEvent | undefined {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return undefined;
+  if (!isRecord(value)) return undefined;
   const { process, client, type, f, key, value: argument, time, error, event, version, mayConsume } = value as { readonly [field: string]: unknown };
   if (!isCount(process) || !TYPES.includes(type) || typeof f !== "string" || f === "") return undefined;
   if (client !== undefined && client !== null && !isKey(client)) return undefined;
@@ -58,7 +59,7 @@ function unfitVersion(f: unknown, steps: unknown, version: unknown): string | un
 
 /** What {@link eventOf} did not like. */
 export function misplacedIn(value: unknown, places: Placed, strange: StrangeFields): Misplaced[] {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) {
+  if (!isRecord(value)) {
     return [{ at: places.at, message: "expected an event as a JSON object" }];
   }
   const fields = value as { readonly [field: string]: unknown };

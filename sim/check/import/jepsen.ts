@@ -7,6 +7,7 @@
  * `[key [old new]]`, values are jepsen.independent's tuples, and each key is an object of its own. Of a transaction's micro-operations the first is the name, `r`, `w` or `append`
  * (`read` and `write` in Knossos); they make a transaction of a `read` or a `write`, too, as the long fork test has them.
  */
+import { isRecord } from "../../data/is-record.ts";
 import type { HistoryEvent, OperationType } from "../history.ts";
 import { isVersion, type Version } from "../version.ts";
 import { jsonText } from "../whole.ts";
@@ -86,7 +87,7 @@ export class JepsenEvents {
   }
 
   take(value: unknown, line: number, misfit: Misfit): void {
-    if (typeof value !== "object" || value === null || Array.isArray(value)) return misfit(undefined, "expected an operation: a map with :process, :type and :f");
+    if (!isRecord(value)) return misfit(undefined, "expected an operation: a map with :process, :type and :f");
     // Jepsen's history library gives an operation without a time the time -1.
     const fields: Fields = (value as Fields)["time"] === -1 ? { ...value, time: null } : (value as Fields);
     if (isNemesis(fields)) return;

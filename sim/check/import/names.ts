@@ -1,3 +1,5 @@
+import { getOrAdd } from "../../data/maps.ts";
+
 /** One text for all equal ones: a history has a million events and few clients, keys and operations. */
 export class Names {
   readonly #known = new Map<string, string>();
@@ -16,10 +18,6 @@ export class Names {
 
   /** The digits of a number. */
   ofNumber(number: number): string {
-    const known = this.#numbers.get(number);
-    if (known !== undefined) return known;
-    const text = this.share(String(number));
-    this.#numbers.set(number, text);
-    return text;
+    return getOrAdd(this.#numbers, number, () => this.share(String(number)));
   }
 }

@@ -1,4 +1,5 @@
 /** Our own histories: operation events as JSON objects, one a line (JSON Lines), or all in one array. */
+import { isRecord } from "../../data/is-record.ts";
 import type { HistoryEvent } from "../history.ts";
 import { withAccounts } from "./accounts.ts";
 import { Timeline } from "./by-time.ts";
@@ -81,7 +82,7 @@ class OwnReader implements PieceReader {
 
   /** With what its file leaves out: the process of a client that has no other, and what a completion completes. */
   #whole(value: unknown): unknown {
-    if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
+    if (!isRecord(value)) return value;
     const { process = this.#processes.of((value as Fields)["client"]), type, f, key } = value as Fields;
     const invoked = type === "invoke" || (f !== undefined && key !== undefined) ? undefined : this.#open.get(process);
     const renamed = typeof f === "string" ? this.#rename?.(f) : undefined;

@@ -3,6 +3,7 @@
  * is a process and each transaction begins and ends before the next, in the order of the file; that order says nothing about
  * two sessions, and the recording says that it does not (`hasRealTime: false`).
  */
+import { getOrAdd } from "../../data/maps.ts";
 import type { Facts, Sink } from "./format.ts";
 
 /** `["r", key, value]` or `["w", key, value]`; null is the value before the first write. */
@@ -28,8 +29,7 @@ export class Sessions {
   }
 
   add({ session, line, steps, isCommitted }: SessionTransaction): void {
-    let process = this.#processes.get(session);
-    if (process === undefined) this.#processes.set(session, (process = this.#processes.size));
+    const process = getOrAdd(this.#processes, session, () => this.#processes.size);
     const base = { process, client: session, f: "txn", key: "", time: 0 };
     this.#sink.event({ ...base, type: "invoke", value: steps.map(([f, key, value]) => [f, key, f === "r" ? null : value]) }, line);
     this.#sink.event({ ...base, type: isCommitted === undefined ? "info" : isCommitted ? "ok" : "fail", value: steps }, line);

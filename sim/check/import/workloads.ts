@@ -2,6 +2,7 @@
  * What tests of Jepsen's and Maelstrom's say in words of their own, in those of the models here. Sources: jepsen.tests.adya, causal and
  * causal-reverse; comments, monotonic and sequential as CockroachDB and TiDB are tested; Maelstrom's workloads.
  */
+import { isRecord } from "../../data/is-record.ts";
 import type { HistoryEvent } from "../history.ts";
 import { EXCHANGES } from "../messages/partitions.ts";
 import type { Facts, Recording } from "./format.ts";
@@ -84,13 +85,9 @@ function echoOf(value: unknown): unknown {
 
 /** Values that mean something else than those of a set or a register, which would be called wrong. */
 function strange({ f, value }: HistoryEvent, asked: unknown): string | undefined {
-  if (f === "add" && isRow(value) && !isRow(asked)) return "expected the added element, not a table row; Jepsen's monotonic workload is not supported";
+  if (f === "add" && isRecord(value) && !isRecord(asked)) return "expected the added element, not a table row; Jepsen's monotonic workload is not supported";
   const isOfSubkeys = f === "read" && asked !== null && Array.isArray(value) && value.length === 2 && value[0] === asked && Array.isArray(value[1]);
   return isOfSubkeys ? "expected the value read, not a key with subkeys; Jepsen's sequential workload is not supported" : undefined;
-}
-
-function isRow(value: unknown): boolean {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** Who writes single values and reads lists writes rows into a table: they are a set. */

@@ -3,9 +3,9 @@
  * the longest list of a key in which order its versions came. Appends that nobody saw came after all that was seen.
  */
 import { type HistoryProblem, HistoryError, problemAt } from "../history.ts";
-import { addTo } from "../lists.ts";
 import { neverDone, shown } from "../words.ts";
 import { type Draft, INITIAL } from "./readings.ts";
+import { addTo } from "../../data/maps.ts";
 
 /** So many reads of what nobody appended are held against all that was appended to their key. */
 const MOST_COMPARED = 10;

@@ -8,11 +8,11 @@
  * A step of a transaction is `[f, key, value]`, where `f` is "r" for a read and anything else is a write or an append.
  * A value is "installed" once its writer has committed it as its last write of the key.
  */
-import { addTo } from "../lists.ts";
 import type { Transaction, TransactionModel } from "../transactions/transaction.ts";
 import type { Reason, Verdict } from "../verdict.ts";
 import { count, shown } from "../words.ts";
 import { CommitOrder, WW } from "./commit-order.ts";
+import { addTo } from "../../data/maps.ts";
 
 export const READ_UNCOMMITTED = "readUncommitted";
 

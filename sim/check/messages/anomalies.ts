@@ -2,6 +2,7 @@
  * What may be wrong with a partition's messages, one function each, by the names that jepsen.tests.kafka gives them. Messages are unique
  * in their partition. Offsets may have gaps, where the system keeps notes of its own.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import type { Operation } from "../history.ts";
 import { valueText } from "../models/model.ts";
 import { neverDone, shown, who, type Words } from "../words.ts";
@@ -23,8 +24,7 @@ const inconsistentOffsets: Rule = ({ acknowledged, polled, key }, words) => {
   const at = new Map<Whole, Message>();
   for (const message of [...acknowledged, ...polled]) {
     if (message.offset === null) continue;
-    const before = at.get(message.offset) ?? message;
-    at.set(message.offset, before);
+    const before = getOrAdd(at, message.offset, () => message);
     if (valueText(before.value) === valueText(message.value)) continue;
     return finding("inconsistent-offsets", say`offset ${message.offset} of ${logName(key)} holds ${shown(before.value)} according to ${told(before, words)}, but ${shown(message.value)} according to ${told(message, words)}`, before, message);
   }
@@ -37,8 +37,7 @@ const duplicate: Rule = ({ acknowledged, polled, key }, words) => {
   for (const message of [...acknowledged, ...polled]) {
     if (message.offset === null) continue;
     const text = valueText(message.value);
-    const before = at.get(text) ?? message;
-    at.set(text, before);
+    const before = getOrAdd(at, text, () => message);
     if (before.offset === message.offset) continue;
     return finding("duplicate", say`${shown(message.value)} is at offset ${before.offset} of ${logName(key)} according to ${told(before, words)}, and at offset ${message.offset} according to ${told(message, words)}`, before, message);
   }

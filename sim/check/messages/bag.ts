@@ -15,6 +15,8 @@
  * "Bag" is the name of this model. An operation's `key` names its queue, and the outcome `info` means no response.
  */
 import { groupBy } from "../../data/group-by.ts";
+import { getOrAdd } from "../../data/maps.ts";
+import { minOf, sumBy } from "../../data/sum.ts";
 import { UNKNOWN } from "../beginnings.ts";
 import { CheckError } from "../check-error.ts";
 import { mustFit, type Operation } from "../history.ts";
@@ -92,7 +94,7 @@ export function judgeBag(operations: readonly Operation[], lines?: readonly numb
 /** How many acknowledged messages were certainly never delivered, and how many more may not have been. */
 export function lostFromBag(operations: readonly Operation[]): { readonly lost: number; readonly uncertain: number } {
   const shortfalls = shortfallsOf(messagesOf(operations, []).flatMap(undelivered), operations);
-  const lost = shortfalls.reduce((sum, shortfall) => sum + lostIn(shortfall), 0);
+  const lost = sumBy(shortfalls, (shortfall) => lostIn(shortfall));
   return { lost, uncertain: shortfalls.flatMap(({ puts }) => puts).length - lost };
 }
 
@@ -125,7 +127,7 @@ const lostIn = ({ puts, drain }: Shortfall): number => Math.max(0, puts.length -
 
 function ambiguityText(shortfalls: readonly Shortfall[]): string {
   const puts = shortfalls.flatMap((shortfall) => shortfall.puts);
-  const unknown = shortfalls.reduce((sum, { drain }) => sum + drain.unknown, 0);
+  const unknown = sumBy(shortfalls, ({ drain }) => drain.unknown);
   const isSingle = puts.length === 1;
   const messages = isSingle
     ? `the acknowledged message ${shown(puts[0]!.input)} was`
@@ -155,13 +157,11 @@ function messagesOf(operations: readonly Operation[], initialValues: readonly un
   const messageFor = (key: string, value: unknown): Message => {
     const text = valueText(value);
     const name = `${text} ${key}`;
-    const message = messages.get(name) ?? {
+    return getOrAdd(messages, name, () => ({
       puts: [],
       deliveries: [],
       initialCopies: initialValues.filter((item) => valueText(item) === text).length,
-    };
-    messages.set(name, message);
-    return message;
+    }));
   };
 
   for (const operation of operations) {
@@ -183,7 +183,7 @@ function firstUnexpected(messages: readonly Message[]): Operation | undefined {
   const strays = messages
     .filter(({ initialCopies }) => initialCopies === 0)
     .flatMap(({ puts, deliveries }) => {
-      const first = puts.reduce((least, { invoked }) => Math.min(least, invoked), Infinity);
+      const first = minOf(puts, ({ invoked }) => invoked);
       return deliveries.filter(({ returned }) => returned < first);
     });
   return strays.sort((a, b) => a.returned - b.returned)[0];
@@ -250,8 +250,7 @@ function isDrained(enqueue: Operation, { last, isAssumed, ended }: Drain): boole
 }
 
 function summary(messages: readonly Message[]): Pick<Verdict, "verdict" | "detail"> {
-  const sum = (countIn: (message: Message) => number): number =>
-    messages.reduce((total, message) => total + countIn(message), 0);
+  const sum = (countIn: (message: Message) => number): number => sumBy(messages, (message) => countIn(message));
   const acknowledged = sum(({ puts }) => puts.filter(({ outcome }) => outcome === "ok").length);
   const duplicates = sum(({ puts, deliveries, initialCopies }) =>
     Math.max(0, deliveries.length - Math.max(1, puts.length + initialCopies)),

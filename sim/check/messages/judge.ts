@@ -2,6 +2,7 @@
  * Logs of messages as Kafka has them, and the systems that speak like it: whether each acknowledged message is at one offset, and is
  * not lost, nor passed over. Source: jepsen.tests.kafka. The checkers' README lists where this differs from it.
  */
+import { sumBy } from "../../data/sum.ts";
 import { UNKNOWN } from "../beginnings.ts";
 import { CheckError } from "../check-error.ts";
 import { weigh } from "../evidence.ts";
@@ -56,7 +57,7 @@ const NEEDS_FINAL_READ = "To decide, poll every log to its end after the last se
 
 /** `unit`: a protocol's `send` names a key, and several keys may share a partition. */
 function withoutAnomalies(partitions: readonly Partition[], unit: "key" | "partition", hasIdleClients: boolean): Pick<Verdict, "verdict" | "detail" | "hint" | "evidence"> {
-  const sum = (of: (partition: Partition) => number): number => partitions.reduce((total, partition) => total + of(partition), 0);
+  const sum = (of: (partition: Partition) => number): number => sumBy(partitions, (partition) => of(partition));
   const sent = sum(({ acknowledged }) => acknowledged.length);
   if (sent === 0) return { verdict: "unknown", detail: "no send was acknowledged, so there is nothing to check" };
   const unpolled = sum(({ acknowledged, polled }) => {

@@ -1,4 +1,5 @@
 /** What a history says of the messages of each partition: who sent them, at which offsets they are, and who polled them. */
+import { getOrAdd } from "../../data/maps.ts";
 import type { Operation } from "../history.ts";
 import { valueText } from "../models/model.ts";
 import { isWhole, type Whole } from "../whole.ts";
@@ -35,9 +36,7 @@ export const EXCHANGES: readonly string[] = ["send", "poll", "exchange"];
 export function partitionsOf(operations: readonly Operation[]): Map<string, Partition> {
   const partitions = new Map<string, Partition>();
   const partition = (key: string): Partition => {
-    const found = partitions.get(key) ?? { key, sent: new Map(), acknowledged: [], implied: [], polled: [] };
-    partitions.set(key, found);
-    return found;
+    return getOrAdd(partitions, key, () => ({ key, sent: new Map(), acknowledged: [], implied: [], polled: [] }));
   };
   const exchanges = operations.filter(({ f }) => EXCHANGES.includes(f)).sort((a, b) => a.returned - b.returned || a.invoked - b.invoked);
   for (const operation of exchanges) {

@@ -2,6 +2,7 @@
  * Infers a set's unknown initial elements from the operations on it, for `--initial unknown`. For example, if a read
  * returns {a} before any `add` of a, the set must have started with a.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import type { Operation } from "../history.ts";
 import { type Beginnings, valueText } from "./model.ts";
 import { mayPrecede } from "./starts.ts";
@@ -40,9 +41,7 @@ function evidenceOf(operations: readonly Operation[]): ElementEvidence[] {
   const elements = new Map<string, ElementEvidence>();
   const evidenceFor = (value: unknown): ElementEvidence => {
     const text = valueText(value);
-    const evidence = elements.get(text) ?? { value, adds: [], present: [], absent: [], isRemoved: false };
-    elements.set(text, evidence);
-    return evidence;
+    return getOrAdd(elements, text, () => ({ value, adds: [], present: [], absent: [], isRemoved: false }));
   };
 
   for (const operation of operations) {

@@ -5,6 +5,7 @@
  * `add(1)`, the starts are 7 and 6. `countOf` gives an operation's `change` to the counter, and the value that it
  * `found` before that change, if it returned one. `isAll` in a result says whether the candidates are exhaustive.
  */
+import { addTo } from "../../data/maps.ts";
 import type { Operation } from "../history.ts";
 import { negative, plus, type Whole } from "../whole.ts";
 import { type Beginnings, type Count, valueText } from "./model.ts";
@@ -25,9 +26,7 @@ export function byInput(part: readonly Operation[], f: string): ReadonlyMap<stri
   for (const operation of part) {
     if (operation.f !== f) continue;
     const text = valueText(operation.input);
-    const same = found.get(text);
-    if (same === undefined) found.set(text, [operation]);
-    else same.push(operation);
+    addTo(found, text, operation);
   }
   return found;
 }

@@ -5,6 +5,7 @@
  * The result lists candidates for the initial contents, and `isAll` says whether that list is exhaustive. `isTimed`
  * means that the real-time order of operations counts, as it does for linearizability.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import { before } from "../fast/begun.ts";
 import type { FastWay } from "../fast/way.ts";
 import type { Operation } from "../history.ts";
@@ -81,8 +82,7 @@ function initialValuesIn(operations: readonly Operation[], put: string, isTimed:
     const mayHaveBeenInserted = inserts.get(text)?.some((insert) => mayPrecede(insert, operation, isTimed)) === true;
     if (mayHaveBeenInserted) continue;
 
-    const initial = found.get(text) ?? { value: output, removals: [], peeks: [] };
-    found.set(text, initial);
+    const initial = getOrAdd(found, text, () => ({ value: output, removals: [], peeks: [] }));
     if (f === "peek") initial.peeks.push(operation);
     else initial.removals.push(operation);
   }

@@ -5,10 +5,11 @@
  * the same place, it comes before v” there remains: w is in no later layer than v, and if it is in the same one, before v
  * there. A write that is found too late moves down, with all that comes before it.
  */
+import { addTo } from "../../data/maps.ts";
 import { SparseOrder } from "./sparse-order.ts";
 import { type EdgesTo, inLine, type Past } from "./past.ts";
-import { lessThan } from "../lists.ts";
 import { INITIAL, type Sources } from "./sources.ts";
+import { countBelow } from "../../data/count-below.ts";
 
 const NEVER = 0x7fffffff;
 const NONE = -1;
@@ -92,7 +93,7 @@ export class Layers {
     const returns = this.#reads.map((read) => operations[read]!.returned);
     for (const chain of session) {
       for (const number of members[chain]!) {
-        this.#floor[number] = lessThan(returns, operations[number]!.invoked);
+        this.#floor[number] = countBelow(returns, operations[number]!.invoked);
         this.#given.push(number);
       }
     }
@@ -173,9 +174,7 @@ export class Layers {
     if (!this.#moveDown(other, this.#layer[write]!)) return false;
     if (this.#layer[other] !== this.#layer[write]) return true;
     if (this.#rank[other] !== NONE) return false; // A read is the last of its layer.
-    const earlier = this.#earlier.get(write);
-    if (earlier === undefined) this.#earlier.set(write, [other]);
-    else earlier.push(other);
+    addTo(this.#earlier, write, other);
     return true;
   }
 
@@ -202,7 +201,7 @@ export class Layers {
       const from = this.#moved.pop()!;
       const write = this.#moved.pop()!;
       const ranks = this.#readsOf[partOf[write]!]!;
-      for (let at = lessThan(ranks, this.#layer[write]!); at < ranks.length && ranks[at]! < from; at++) {
+      for (let at = countBelow(ranks, this.#layer[write]!); at < ranks.length && ranks[at]! < from; at++) {
         const seen = source[this.#reads[ranks[at]!]!]!;
         if (seen === INITIAL || !this.#comesBefore(write, seen)) return false;
       }

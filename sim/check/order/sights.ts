@@ -1,7 +1,8 @@
 /** Who may have written what the operations of registers saw. Operations are numbers here: their places in the list. */
 import type { Operation } from "../history.ts";
 import { type Access, foundBy, type Model, writtenBy } from "../models/model.ts";
-import { addTo, numberIn } from "../lists.ts";
+import { numberIn } from "../lists.ts";
+import { addTo } from "../../data/maps.ts";
 
 /** In place of a write: what was there at first. */
 export const FIRST = -1;

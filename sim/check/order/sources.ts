@@ -1,8 +1,9 @@
 /** Who read from whom, of registers, as far as the values tell: of those that were written once (“differentiated” histories) they do. */
 import type { Operation } from "../history.ts";
 import { type Access, type Model, writtenBy } from "../models/model.ts";
-import { lessThan, numberIn } from "../lists.ts";
+import { numberIn } from "../lists.ts";
 import { SessionOrder } from "./sessions.ts";
+import { countBelow } from "../../data/count-below.ts";
 
 /** In place of a writer: nothing was read; or what was there before the first write. */
 export const NOTHING = -1;
@@ -143,7 +144,7 @@ export class Writes {
     const found: number[] = [];
     for (const { chain, places, numbers } of this.#rows[part] ?? []) {
       const count = past.countOf(number, chain);
-      const before = count === 0 ? 0 : lessThan(places, count);
+      const before = count === 0 ? 0 : countBelow(places, count);
       if (before > 0 && numbers[before - 1] !== but) found.push(numbers[before - 1]!);
     }
     return found;

@@ -1,4 +1,5 @@
 /** Why what was counted cannot be so: sums of a counter, permits of a semaphore, where a sentence can say it. */
+import { sumBy } from "../../data/sum.ts";
 import type { Operation } from "../history.ts";
 import type { Count, Refutation } from "../models/model.ts";
 import { plus, type Whole } from "../whole.ts";
@@ -38,7 +39,7 @@ function outOfBounds(until: readonly Operation[], culprit: Operation, words: Wor
 /** More permits held than there are, or more free. `of`: how many an operation takes or gives. */
 export function refutePermits(permits: number, of: (operation: Operation) => number): (until: readonly Operation[], culprit: Operation, words: Words) => Refutation | undefined {
   return (until, culprit, words) => {
-    const sum = (some: readonly Operation[]): number => some.reduce((total, operation) => total + of(operation), 0);
+    const sum = (some: readonly Operation[]): number => sumBy(some, (operation) => of(operation));
     const done = until.filter(({ f, returned }) => f === culprit.f && returned <= culprit.returned);
     const opposite = until.filter(({ f }) => f !== culprit.f);
     const before = sum(done) - of(culprit);

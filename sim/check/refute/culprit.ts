@@ -4,6 +4,7 @@ import type { Operation } from "../history.ts";
 import type { Model, Refutation } from "../models/model.ts";
 import { count, type Words } from "../words.ts";
 import { say } from "../sentence.ts";
+import { bisect } from "../../data/bisect.ts";
 
 /** Where the fast way found a culprit, a search looks for an earlier one with so many operations of all its configurations together. */
 const LOOKED_AT = 2_000_000;
@@ -42,14 +43,7 @@ export function culpritOf(part: readonly Operation[], model: Model, budget: numb
 
 /** The position of the first of a list that has a property which all later ones have, too, as does the one at `known`. */
 function firstThat(has: (operation: Operation) => boolean, list: readonly Operation[], known: number): number {
-  let low = 0;
-  let high = known;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (has(list[middle]!)) high = middle;
-    else low = middle + 1;
-  }
-  return high;
+  return bisect(0, known, (at) => !has(list[at]!));
 }
 
 /**

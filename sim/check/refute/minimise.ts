@@ -5,8 +5,9 @@
  */
 import { partsOf } from "../search/decide.ts";
 import type { Operation } from "../history.ts";
-import { addAll, addTo } from "../lists.ts";
+import { addAll } from "../lists.ts";
 import { changesIn, type Model, type Ties } from "../models/model.ts";
+import { addTo } from "../../data/maps.ts";
 
 /** What all attempts together may cost before the history is left as small as it is by then: operations and configurations. */
 const MOST = 5_000_000;

@@ -9,10 +9,10 @@
  * session that completed `add(5)` must read at least 3 if the only other visible update is `add(-2)`.
  */
 import type { Operation } from "../history.ts";
-import { addTo } from "../lists.ts";
 import type { Model } from "../models/model.ts";
 import type { CanSee, Obligation, Obligations, ReadChecker, WrongRead } from "./obligations.ts";
 import { timesReceived } from "./visibility.ts";
+import { addTo } from "../../data/maps.ts";
 
 type Totals = Record<(typeof DIRECTIONS)[number], bigint>;
 

@@ -13,8 +13,8 @@
  *     delete seen                  the elements of `seen`
  *     delete                       all elements
  */
+import { addTo, getOrAdd } from "../../data/maps.ts";
 import type { Operation } from "../history.ts";
-import { addTo } from "../lists.ts";
 import { type Collection, type Model, valueText } from "../models/model.ts";
 import { shown } from "../words.ts";
 import { type Follows, timesReceived } from "./visibility.ts";
@@ -101,12 +101,11 @@ export class Elements {
 
   /** The elements that a read returned, each with its last position in `listedBy`. */
   foundBy(read: Operation): ReadonlyMap<string, number> {
-    let positions = this.#foundByCache.get(read);
-    if (positions === undefined) {
-      positions = new Map(this.listedBy(read).map((element, position) => [element, position]));
-      this.#foundByCache.set(read, positions);
-    }
-    return positions;
+    return getOrAdd(
+      this.#foundByCache,
+      read,
+      () => new Map(this.listedBy(read).map((element, position) => [element, position])),
+    );
   }
 
   /** Whether the operation reads the entire collection. */

@@ -10,6 +10,7 @@
  *
  * A "put" is an update that adds an element, and a "remover" is one that removes it: see `elements.ts`.
  */
+import { increment } from "../../data/maps.ts";
 import type { Operation } from "../history.ts";
 import type { Refutation } from "../models/model.ts";
 import { say, type Text } from "../sentence.ts";
@@ -202,7 +203,7 @@ function describeRemoval(proof: readonly Operation[], words: Words): Text {
 /** A list has one entry for each acknowledged append, and at most one for each other append. */
 function findMiscounted(elements: Elements, read: Operation, words: Words): WrongValue | undefined {
   const timesListed = new Map<string, number>();
-  for (const element of elements.listedBy(read)) timesListed.set(element, (timesListed.get(element) ?? 0) + 1);
+  for (const element of elements.listedBy(read)) increment(timesListed, element);
 
   for (const [element, appends] of elements.puts) {
     const times = timesListed.get(element) ?? 0;

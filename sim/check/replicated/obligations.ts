@@ -13,6 +13,7 @@
  * The caller replays the history in order: `onUpdateInvoked` and `onUpdateReturned` for each update, and `on` and
  * `onSeen` while it checks a read.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import type { Operation } from "../history.ts";
 import type { Guarantee } from "../session/duties.ts";
 
@@ -107,15 +108,12 @@ export class Obligations {
   }
 
   #bind({ binding }: Session, obligation: Obligation): void {
-    const ofKey = binding.get(obligation.of.key) ?? new Map<number, Obligation>();
-    binding.set(obligation.of.key, ofKey);
+    const ofKey = getOrAdd(binding, obligation.of.key, () => new Map<number, Obligation>());
     if (!ofKey.has(idOf(obligation))) ofKey.set(idOf(obligation), obligation);
   }
 
   #sessionOf({ client }: Operation): Session {
-    const session = this.#sessions.get(client) ?? new Session();
-    this.#sessions.set(client, session);
-    return session;
+    return getOrAdd(this.#sessions, client, () => new Session());
   }
 }
 

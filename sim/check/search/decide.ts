@@ -6,11 +6,12 @@
  */
 import { UNDECIDED } from "../fast/way.ts";
 import type { Operation } from "../history.ts";
-import { addAll, addTo } from "../lists.ts";
+import { addAll } from "../lists.ts";
 import type { Model } from "../models/model.ts";
 import { Search, type Searching, type SearchOutcome } from "./search.ts";
 import { orderByVersions } from "./version-order.ts";
 import { withTheRest } from "../witness.ts";
+import { addTo } from "../../data/maps.ts";
 
 /** Configurations explored before a verdict is `unknown`, unless said otherwise. */
 export const CONFIGURATIONS = 5_000_000;

@@ -4,9 +4,9 @@
  * no use, and does no harm. Where it stands, no search is needed.
  */
 import type { Operation } from "../history.ts";
-import { addTo } from "../lists.ts";
 import { type Model, writtenBy } from "../models/model.ts";
 import { compareVersions, versionText, type Version } from "../version.ts";
+import { addTo } from "../../data/maps.ts";
 
 /** What wrote a version, and what saw it. */
 interface Group {

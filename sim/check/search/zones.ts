@@ -15,6 +15,7 @@
 import type { Operation } from "../history.ts";
 import { FAIL, type FastOutcome, type FastWay, UNDECIDED } from "../fast/way.ts";
 import { type Access, foundBy } from "../models/model.ts";
+import { bisect } from "../../data/bisect.ts";
 
 /**
  * What must be done without a break. Of two chains, one must come first if one of its operations returned before one of
@@ -215,13 +216,7 @@ function forwardOf(chains: readonly Chain[]): Chain[] {
 
 /** The last forward zone that began before a backward one. */
 function lastBegun(backward: Chain, forward: readonly Chain[]): Chain | undefined {
-  let low = 0;
-  let high = forward.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (forward[middle]!.firstReturn < backward.lastInvoked) low = middle + 1;
-    else high = middle;
-  }
+  const low = bisect(0, forward.length, (at) => forward[at]!.firstReturn < backward.lastInvoked);
   return forward[low - 1];
 }
 

@@ -1,9 +1,9 @@
 /** Where precedences of writes run in a circle, so that a session has no order for what it saw. */
-import { addTo } from "../lists.ts";
 import { circleIn } from "../order/past.ts";
 import type { SessionOrder } from "../order/sessions.ts";
 import type { Sight } from "./seen.ts";
 import { type Conflict, operationsOf, type Precedence, sightsOf } from "./walk.ts";
+import { addTo } from "../../data/maps.ts";
 
 /** By write, those that come right before it. */
 export function edgesOf(precedences: readonly Precedence[]): { to(number: number): readonly number[] } {

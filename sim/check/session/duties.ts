@@ -1,4 +1,5 @@
 /** What a session is obliged to see: its own writes, or what it has seen; and why. Operations are numbers, as in order/sights.ts. */
+import { getOrAdd } from "../../data/maps.ts";
 import type { SessionOrder } from "../order/sessions.ts";
 import { compareVersions, type Version } from "../version.ts";
 
@@ -50,8 +51,7 @@ export class Duties {
 
   add(part: number, duty: Duty): void {
     const { chainOf, placeOf } = this.#order;
-    const duties = this.#last.get(part) ?? new Map<number, Duty>();
-    this.#last.set(part, duties);
+    const duties = getOrAdd(this.#last, part, () => new Map<number, Duty>());
     const known = duties.get(chainOf[duty.write]!);
     if (known === undefined || placeOf[known.write]! < placeOf[duty.write]!) duties.set(chainOf[duty.write]!, duty);
     const version = this.#versionOf(duty);

@@ -1,4 +1,5 @@
 /** The versions that a protocol reported of what sessions wrote and saw, as long as they make sense. */
+import { increment } from "../../data/maps.ts";
 import type { Operation } from "../history.ts";
 import type { Model } from "../models/model.ts";
 import { FIRST } from "../order/sights.ts";
@@ -31,7 +32,7 @@ export class Reported {
     });
     for (const { does, part } of told) {
       const place = written(does, part);
-      if (place !== undefined) writers.set(place, (writers.get(place) ?? 0) + 1);
+      if (place !== undefined) increment(writers, place);
     }
     const values = new Map<string, string>();
     const versions = new Map<string, string>();

@@ -2,8 +2,11 @@
  * Who saw which write. Where values leave it open it is chosen: of what will do, what obliges least, so that it is seldom wrong. By then
  * it is known what obliges the reader.
  */
+import { getOrAdd } from "../../data/maps.ts";
+import { maxOf } from "../../data/sum.ts";
 import { FIRST, type Sights } from "../order/sights.ts";
 import type { Duty } from "./duties.ts";
+import { bisect } from "../../data/bisect.ts";
 
 /** Somebody who saw a write. */
 export type Sight = readonly [reader: number, write: number];
@@ -79,14 +82,9 @@ export class Seen {
   #likeliest(reader: number, duties: readonly Duty[], fits: (write: number) => boolean): number | undefined {
     if (this.#maySee(reader, FIRST) && fits(FIRST)) return FIRST;
     const writes = this.#inOrder(this.#sights.writesLike(reader));
-    const least = duties.reduce((latest, { write }) => Math.max(latest, this.moments[write]!), -Infinity);
+    const least = maxOf(duties, ({ write }) => this.moments[write]!);
     const isIt = (write: number): boolean => this.#maySee(reader, write) && fits(write);
-    let at = 0;
-    for (let end = writes.length; at < end; ) {
-      const middle = (at + end) >>> 1;
-      if (this.moments[writes[middle]!]! < least) at = middle + 1;
-      else end = middle;
-    }
+    const at = bisect(0, writes.length, (place) => this.moments[writes[place]!]! < least);
     for (let next = at; next < writes.length; next++) if (isIt(writes[next]!)) return writes[next];
     for (let next = at - 1; next >= 0; next--) if (isIt(writes[next]!)) return writes[next];
     return undefined;
@@ -99,9 +97,7 @@ export class Seen {
   /** Writes as they probably took place. */
   #inOrder(writes: readonly number[]): readonly number[] {
     if (writes.length < 2) return writes;
-    const known = this.#ordered.get(writes) ?? writes.toSorted((a, b) => this.moments[a]! - this.moments[b]!);
-    this.#ordered.set(writes, known);
-    return known;
+    return getOrAdd(this.#ordered, writes, () => writes.toSorted((a, b) => this.moments[a]! - this.moments[b]!));
   }
 
   /** All whose write somebody may have seen. */

@@ -1,4 +1,5 @@
 /** The verdict on a guarantee that each session is given. Who wrote what was seen is chosen where values do not tell it, and chosen again where that cannot be. */
+import { getOrAdd } from "../../data/maps.ts";
 import type { Operation } from "../history.ts";
 import type { Model } from "../models/model.ts";
 import { Arrangement } from "../order/arrange.ts";
@@ -64,8 +65,7 @@ function search(course: Course, budget: number): Found {
   const sides = new Map<number, Map<number, number>>();
   const seen = ([reader, write]: Sight): number[] => {
     if (!sights.isOpen(reader)) return [];
-    const ofReader = sides.get(reader) ?? new Map<number, number>();
-    sides.set(reader, ofReader);
+    const ofReader = getOrAdd(sides, reader, () => new Map<number, number>());
     if (!ofReader.has(write)) ofReader.set(write, arrangement.choice([], []));
     return [ofReader.get(write)!];
   };

@@ -8,6 +8,7 @@
  * A `Began` is one initial `value`. Its `part` is the key, and one without a `part` applies to all other keys. A `Step`
  * is `[f, key, value]`, where `f` is "r" for a read.
  */
+import { addTo } from "../../data/maps.ts";
 import type { HistoryEvent } from "../history.ts";
 import { same } from "../models/plain.ts";
 import type { Began } from "../verdict.ts";
@@ -26,7 +27,7 @@ export function foundAtFirst(history: readonly HistoryEvent[], model: Transactio
   for (const { type, value } of history) {
     for (const [f, key, stepValue] of (value ?? []) as readonly Step[]) {
       if (f !== "r") written.set(key, (written.get(key) ?? new Set()).add(stepValue));
-      else if (type === "ok") reads.set(key, [...(reads.get(key) ?? []), stepValue]);
+      else if (type === "ok") addTo(reads, key, stepValue);
     }
   }
 

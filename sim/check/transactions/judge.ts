@@ -12,8 +12,6 @@ import { type KeyAssumptions, Registers } from "./rw-register.ts";
 import { connectSessions, connectTime } from "./time-order.ts";
 import type { TransactionModel } from "./transaction.ts";
 
-export const transactionLevels: readonly string[] = graphLevels;
-
 export interface GraphOptions extends KeyAssumptions {
   /** The line of each event in its file, from 1, for messages; else its position counts. */
   readonly lines?: readonly number[] | undefined;

@@ -1,4 +1,5 @@
 /** An order of transactions that a graph allows, and whether registers so run return what was read. */
+import { addTo } from "../../data/maps.ts";
 import { DEPENDENCIES, type Graph, RW, SESSION, TIME } from "./graph.ts";
 import type { Registers } from "./rw-register.ts";
 import { INITIAL } from "./version-inference.ts";
@@ -57,9 +58,7 @@ class TrialRun {
       const counts = node < table.size && happened[node] === 1;
       const obstacle = counts ? this.#obstacle(node) : -1;
       if (obstacle !== -1) {
-        const others = this.#waiting.get(obstacle);
-        if (others === undefined) this.#waiting.set(obstacle, [node]);
-        else others.push(node);
+        addTo(this.#waiting, obstacle, node);
         continue;
       }
       if (counts) this.#run(node);

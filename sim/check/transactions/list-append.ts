@@ -3,6 +3,7 @@
  * (Kingsbury and Alvaro, "Elle", VLDB 2020, section 4). Appends that nobody read come after all that was read, in any
  * order. Where the version orders are given, they count, and the reads must agree with them.
  */
+import { addTo } from "../../data/maps.ts";
 import type { HistoryEvent } from "../history.ts";
 import { type Anomaly, Findings } from "./anomalies.ts";
 import { agree, type Branch, listText, newBranch } from "./branch.ts";
@@ -123,9 +124,7 @@ export class Lists {
     for (let id = 0; id < this.values.size; id++) {
       const writer = this.values.writer(id);
       if (this.#place[id] !== 0 || writer === NOBODY || this.happened[writer] === 0) continue;
-      const others = this.#unread.get(this.values.key(id));
-      if (others === undefined) this.#unread.set(this.values.key(id), [id]);
-      else others.push(id);
+      addTo(this.#unread, this.values.key(id), id);
     }
   }
 

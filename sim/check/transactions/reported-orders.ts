@@ -2,6 +2,7 @@
  * The order in which the versions of each key were installed, as far as the protocol reports it: by what it says of each
  * step of a transaction, and of lists by what reads show, after which come the appends that nobody read.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import type { HistoryEvent } from "../history.ts";
 import { compareVersions, type Version } from "../version.ts";
 import type { VersionOrders } from "./list-append.ts";
@@ -40,8 +41,7 @@ function claimsOf(history: readonly HistoryEvent[], transactions: readonly Trans
       const version = versions[position] as Version | null | undefined;
       const known = f === "r" && Array.isArray(value) ? value.at(-1) : value;
       if (version === undefined || version === null || known === null || known === undefined) continue;
-      const claims = keys.get(key) ?? new Map<unknown, Claim>();
-      keys.set(key, claims);
+      const claims = getOrAdd(keys, key, () => new Map<unknown, Claim>());
       const other = claims.get(known);
       if (other !== undefined && compareVersions(other.version, version) !== 0) return undefined;
       if (other === undefined || other.step === -1) claims.set(known, { value: known, version, step: f === "r" ? -1 : position });

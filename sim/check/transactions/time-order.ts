@@ -1,4 +1,5 @@
 /** What came before what by the clock: within each session, and anywhere. Both as few edges as reach everything. */
+import { maxOf } from "../../data/sum.ts";
 import { type Graph, SESSION, TIME } from "./graph.ts";
 import { OK, type Table } from "./table.ts";
 
@@ -9,7 +10,7 @@ export function connectSessions(graph: Graph, table: Table, happened: Uint8Array
     if (happened[t] === 0) continue;
     const all = recent[table.client(t)]!;
     const ended = all.filter((other) => table.returned(other) < table.invoked(t));
-    const from = ended.reduce((latest, other) => Math.max(latest, table.invoked(other)), -1);
+    const from = maxOf(ended, (other) => table.invoked(other), -1);
     for (const other of ended) if (table.returned(other) > from) graph.add(other, t, SESSION);
     const kept = all.filter((other) => table.returned(other) > from);
     if (table.outcome(t) === OK) kept.push(t);

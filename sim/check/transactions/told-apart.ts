@@ -2,6 +2,7 @@
  * Values of registers that were written several times, told apart by the versions that the protocol reports: each of their writes gets
  * a value of its own, and so does who read it. An order that explains these explains the history, whether the versions are true or not.
  */
+import { increment } from "../../data/maps.ts";
 import type { HistoryEvent } from "../history.ts";
 import { asIfNew } from "./began.ts";
 import type { Verdict } from "../verdict.ts";
@@ -19,7 +20,7 @@ export function judgedTransactions({ basis, initial }: Pick<Verdict, "basis" | "
 /** Undefined where there are none, or where a version is missing or was not written. */
 export function toldApart(transactions: readonly Transaction[], history: readonly HistoryEvent[]): readonly Transaction[] | undefined {
   const writes = new Map<string, number>();
-  for (const { steps } of transactions) for (const step of steps) if (step[0] === "w") writes.set(placeOf(step), (writes.get(placeOf(step)) ?? 0) + 1);
+  for (const { steps } of transactions) for (const step of steps) if (step[0] === "w") increment(writes, placeOf(step));
   const written = new Set<string>();
   const renamed = transactions.map((transaction): Transaction => {
     const versions = transaction.outcome === "ok" ? history[transaction.returned]!.version : undefined;

@@ -2,8 +2,10 @@
  * Whether a transaction read as the axiom of a level asks, by an order of commits (Biswas and Enea, OOPSLA 2019, figure 2):
  * whoever wrote what it read, and is visible to it, commits no later than the one whose write it read.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import type { Transaction } from "./transaction.ts";
 import type { Versions } from "./verify-versions.ts";
+import { bisect } from "../../data/bisect.ts";
 
 /** A version of others that was read; -1 for what was there at first. */
 export interface Read {
@@ -45,8 +47,7 @@ export class Axiom {
     const rankOf = new Map(order.map((t, rank) => [t, rank]));
     for (const t of [...order].sort((a, b) => transactions[a]!.invoked - transactions[b]!.invoked)) {
       const { client, invoked, returned, steps } = transactions[t]!;
-      const own = this.#chainsOf.get(client) ?? [];
-      this.#chainsOf.set(client, own);
+      const own = getOrAdd(this.#chainsOf, client, () => []);
       // Nothing comes after what never returned: it would end a chain.
       const free = returned === Infinity ? undefined : own.find((chain) => transactions[this.#chains[chain]!.at(-1)!]!.returned < invoked);
       const chain = free ?? this.#chains.push([]) - 1;
@@ -54,8 +55,7 @@ export class Axiom {
       const place = { chain, at: this.#chains[chain]!.push(t) - 1, rank: rankOf.get(t)! };
       this.#place.set(t, place);
       for (const key of new Set(steps.flatMap(([f, name]) => (f === "r" ? [] : [name])))) {
-        const written = this.#written.get(key) ?? new Map<number, Place[]>();
-        this.#written.set(key, written);
+        const written = getOrAdd(this.#written, key, () => new Map<number, Place[]>());
         if (written.get(chain)?.push(place) === undefined) written.set(chain, [place]);
       }
     }
@@ -126,11 +126,5 @@ export class Axiom {
 
 /** How many of a list have what only a beginning of it has. */
 function countUntil<Item>(list: readonly Item[], has: (item: Item) => boolean): number {
-  let [low, high] = [0, list.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (has(list[middle]!)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return bisect(0, list.length, (at) => has(list[at]!));
 }

@@ -1,3 +1,5 @@
+import { getOrAdd } from "../../data/maps.ts";
+
 /** The versions of keys as transactions commit them, for the verifier: of a list what was appended up to then, of a register the last that was written. */
 interface Key {
   /** Of each version its writer's place in the order of commits. */
@@ -38,8 +40,6 @@ export class Versions {
   }
 
   #key(name: string): Key {
-    const key = this.#keys.get(name) ?? { ranks: [], list: [], versions: new Map<unknown, number>() };
-    this.#keys.set(name, key);
-    return key;
+    return getOrAdd(this.#keys, name, () => ({ ranks: [], list: [], versions: new Map<unknown, number>() }));
   }
 }

@@ -3,6 +3,7 @@
  * against the axioms of their levels. With the two files that it stands on, it shares nothing with the checkers but the shape
  * of a transaction, and costs what the steps cost, times the sessions where causes are asked for.
  */
+import { addTo } from "../../data/maps.ts";
 import type { Verification } from "../verify/verify.ts";
 import type { Transaction } from "./transaction.ts";
 import { Axiom, type Read } from "./verify-axiom.ts";
@@ -59,7 +60,7 @@ class Replay {
     const own = new Map<string, unknown[]>();
     const reads: Read[] = [];
     for (const [f, key, value] of steps) {
-      if (f !== "r") own.set(key, [...(own.get(key) ?? []), value]);
+      if (f !== "r") addTo(own, key, value);
       else if (outcome === "ok") {
         const version = this.#versions.find(key, value, own.get(key) ?? []);
         if (version === undefined) return false;

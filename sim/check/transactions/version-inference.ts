@@ -1,11 +1,12 @@
 /** Which version of a register comes before which, as far as a history tells: by key a graph without circles. */
-import { addTo } from "../lists.ts";
+import { maxOf } from "../../data/sum.ts";
 import { Graph, WW } from "./graph.ts";
 import { Ints } from "./ints.ts";
 import type { VersionOrders } from "./list-append.ts";
 import type { KeyAssumptions, Registers } from "./rw-register.ts";
 import { OK } from "./table.ts";
 import { NOBODY } from "./values.ts";
+import { addTo } from "../../data/maps.ts";
 
 /** Of a read that returned nothing. */
 export const INITIAL = -1;
@@ -140,7 +141,7 @@ export class VersionInference {
     let recent: Access[] = [];
     for (const access of accesses) {
       const ended = recent.filter(({ transaction }) => isBefore(transaction, access.transaction));
-      const latest = ended.reduce((from, { transaction }) => Math.max(from, table.invoked(transaction)), -1);
+      const latest = maxOf(ended, ({ transaction }) => table.invoked(transaction), -1);
       recent = recent.filter(({ transaction }) => table.returned(transaction) > latest);
       for (const { key, last, transaction } of ended) {
         if (table.returned(transaction) <= latest) continue;

@@ -3,12 +3,12 @@
  * refutation by trying every order of its few operations. It shares the models with the checkers, and nothing else.
  */
 import type { Operation } from "../history.ts";
-import { addTo } from "../lists.ts";
 import type { Access, Model } from "../models/model.ts";
 import type { LegalOrder, Verdict } from "../verdict.ts";
 import type { Verification } from "./verify.ts";
 import { tornFrom } from "./part.ts";
 import { jsonText } from "../whole.ts";
+import { addTo } from "../../data/maps.ts";
 
 /** A must come before B where both are of one group and A's end lies before B's start. */
 interface Span {

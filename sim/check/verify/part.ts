@@ -3,6 +3,7 @@
  * operations saw must not be left out, nor who may have changed what it looked at. Then an order of the whole, without the
  * others, is an order of the part, and a part that has none refutes the whole.
  */
+import { minOf } from "../../data/sum.ts";
 import type { Operation } from "../history.ts";
 import { changesIn, type Model } from "../models/model.ts";
 
@@ -27,7 +28,7 @@ function needsOf(few: readonly Operation[], all: readonly Operation[], model: Mo
   const gone = goneBefore(few, overwrites ? model.access : undefined);
   // What never returned matters where it came to be seen: not before what is gone for all who looked.
   const seeing = few.filter((operation) => operation.outcome !== "info" && ties.needs(operation)?.length !== 0);
-  const first = seeing.reduce((least, operation) => Math.min(least, gone.get(operation)!), Infinity);
+  const first = minOf(seeing, (operation) => gone.get(operation)!);
   for (const operation of few) {
     const by = operation.outcome === "info" ? first : gone.get(operation)!;
     for (const what of ties.needs(operation) ?? [undefined]) since.set(what, Math.min(since.get(what) ?? Infinity, by));

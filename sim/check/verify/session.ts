@@ -5,12 +5,12 @@
  * checkers, and nothing else.
  */
 import type { Operation } from "../history.ts";
-import { addTo } from "../lists.ts";
 import type { Model } from "../models/model.ts";
 import type { LegalOrder, Verdict } from "../verdict.ts";
 import { type Asked, isLesser, type Owed, versionSeen } from "./duties.ts";
 import { type Deed, Deeds, INITIAL } from "./sources.ts";
 import type { Verification } from "./verify.ts";
+import { addTo } from "../../data/maps.ts";
 
 /** `operations`: the list that the verdict's positions refer to. */
 export function verifySession({ witness = [], sources }: Verdict, asked: Asked, operations: readonly Operation[], model: Model): Verification {

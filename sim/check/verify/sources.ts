@@ -3,9 +3,9 @@
  * may have written them a witness does.
  */
 import type { Operation } from "../history.ts";
-import { addTo } from "../lists.ts";
 import { foundBy, type Model, writtenBy } from "../models/model.ts";
 import type { Verdict } from "../verdict.ts";
+import { addTo } from "../../data/maps.ts";
 
 /** What an operation did to a register. */
 export interface Deed {

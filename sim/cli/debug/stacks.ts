@@ -4,6 +4,7 @@
  * operating system processes of that program.
  */
 import { basename } from "node:path";
+import { addTo } from "../../data/maps.ts";
 import { countOf } from "../../explain/index.ts";
 import type { ThreadStack } from "../../guests/programs/stacks/reader.ts";
 import type { StackFrame } from "../../runtime/marks.ts";
@@ -53,7 +54,7 @@ function threadBlocks(threads: readonly ThreadStack[], paint: Paint): string[] {
   const groups = new Map<string, ThreadStack[]>();
   for (const thread of userCodeFirst) {
     const text = stackText(thread.frames, paint) || "    its stack cannot be read";
-    groups.set(text, [...(groups.get(text) ?? []), thread]);
+    addTo(groups, text, thread);
   }
 
   return [...groups].map(([text, group]) => {

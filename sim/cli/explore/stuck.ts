@@ -3,6 +3,7 @@
  * the protocol's goal, or the completion of the open operations. Each function returns nothing if it does not
  * apply.
  */
+import { sumBy } from "../../data/sum.ts";
 import { countOf, listOf } from "../../explain/index.ts";
 import type { ExploreResult } from "../../explore/result.ts";
 import { fitRows } from "../output/terminal.ts";
@@ -36,7 +37,7 @@ export function stuckState({ stuck }: ExploreResult, style: Pick<ReportStyle, "p
 /** The rows of the "Scope" section, each a label and its text. */
 export function stuckScope({ stuck, searches, nodes }: ExploreResult): [string, string][] | undefined {
   if (stuck === undefined) return undefined;
-  const continued = searches.reduce((sum, search) => sum + (search.continued?.states ?? 0), 0);
+  const continued = sumBy(searches, (search) => search.continued?.states ?? 0);
   const target =
     stuck.target === "goal" ? "reaches the goal" : "completes the open operations, with success or with an error";
   const among =

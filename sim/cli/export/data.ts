@@ -4,6 +4,7 @@
  */
 import { closeSync, openSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { sumBy } from "../../data/sum.ts";
 import { countOf, formatBytes, listOf } from "../../explain/index.ts";
 import type { Chunks, Counts } from "../../export/stream.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -39,7 +40,7 @@ export async function exportData(to: string, format: Format, args: Args, termina
   }).finally(removeEmptyFolder);
   if (written === "interrupted") return exitCodes.interrupted;
   const { path, files, counts, footer } = written;
-  const bytes = files.reduce((sum, file) => sum + statSync(file).size, 0);
+  const bytes = sumBy(files, (file) => statSync(file).size);
   const start = new Date(startMs).toISOString();
   if (args.flag("json")) {
     const where = "text" in format ? { file: path } : { folder: path };

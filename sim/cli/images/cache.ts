@@ -1,4 +1,5 @@
 /** Prints the cache of images, and clears it. */
+import { sumBy } from "../../data/sum.ts";
 import { countOf } from "../../explain/index.ts";
 import { formatBytes } from "../../text/units.ts";
 import { displayPath } from "../../platform/machine.ts";
@@ -14,7 +15,7 @@ function cacheText(isCleared: boolean, asJson: boolean): string {
   const [folder, images] = [imageCache(), listImages()];
   if (isCleared) clearImages();
   if (asJson) return JSON.stringify({ folder, images, cleared: isCleared }, null, 2);
-  const bytes = images.reduce((sum, image) => sum + image.bytes, 0);
+  const bytes = sumBy(images, (image) => image.bytes);
   const total = `${countOf(images.length, "image")}, ${formatBytes(bytes)}`;
   if (isCleared) return `Removed ${total}, from ${folder}`;
   const rows = images.map((image) => [

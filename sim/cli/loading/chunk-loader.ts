@@ -1,6 +1,7 @@
 /** Loads built chunks as scripts from the code cache, in place of Node's loader of modules. */
 import { fileURLToPath } from "node:url";
 import { expectShortRuns } from "../../app/run/engine.node.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import { exitCodes } from "../exit.ts";
 import { canWriteCache, CodeCache } from "./code-cache.ts";
 import type { ChunkFunction, Exports } from "./script-form.ts";
@@ -17,8 +18,7 @@ function chunkLoader(cache: CodeCache): (url: URL) => Promise<Exports> {
   }
 
   function load(url: URL): Promise<Exports> {
-    if (!loaded.has(url.href)) loaded.set(url.href, evaluate(url));
-    return loaded.get(url.href)!;
+    return getOrAdd(loaded, url.href, () => evaluate(url));
   }
 
   return load;

@@ -1,4 +1,5 @@
 /** The report of a Maelstrom test: a run's report, with Maelstrom's figures and the stderr of nodes that failed. */
+import { filterEntries } from "../../data/records.ts";
 import { formatCount, formatDuration } from "../../explain/index.ts";
 import type { NodeFailure } from "../../real/maelstrom/driver.ts";
 import type { RunResult } from "../../result/result.ts";
@@ -48,9 +49,7 @@ export function formatTest(run: TestRun, { paint, columns }: Terminal, isQuiet: 
   const stderr = stderrSections(result);
   if (isQuiet) return [formatVerdictLine(run, paint), ...stderr.flat(2)].join("\n");
   // Our own message metrics leave out services, and would contradict the figures below.
-  const metrics = Object.fromEntries(
-    Object.entries(result.metrics).filter(([name]) => !/^(messages|bytes)\./.test(name)),
-  );
+  const metrics = filterEntries(result.metrics, (name) => !/^(messages|bytes)\./.test(name));
   const { logs, scenario: file } = result.maelstrom;
   const report = formatReport(
     {

@@ -1,4 +1,6 @@
 /** The figures that Maelstrom reports, by its definitions: messages per operation, and how long elements take to spread. */
+import { increment } from "../../data/maps.ts";
+import { sum } from "../../data/sum.ts";
 import { withRemarks } from "../../explain/remarks/fields.ts";
 import { remark } from "../../explain/remarks/remark.ts";
 import type { Value } from "../../protocol.ts";
@@ -63,7 +65,7 @@ export class Statistics implements TraceSink {
 
     this.lastActivityNs = time;
     if (kind === "invoke") {
-      this.#attempted.set(name, (this.#attempted.get(name) ?? 0) + 1);
+      increment(this.#attempted, name);
       this.#pending.set(operation, time);
       return;
     }
@@ -90,7 +92,7 @@ export class Statistics implements TraceSink {
   }
 
   figures(): Figures {
-    const operations = [...this.#attempted.values()].reduce((sum, count) => sum + count, 0);
+    const operations = sum([...this.#attempted.values()]);
     const messageCount = (count: number): MessageCount => ({
       count,
       perOperation: operations === 0 ? null : count / operations,

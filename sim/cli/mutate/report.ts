@@ -3,6 +3,7 @@
  * A mutant is caught if a check fails, and otherwise it survives. A run is "infected" if the changed code computed
  * another value, and "diverged" if its events then differed from the original's.
  */
+import { increment } from "../../data/maps.ts";
 import { countOf, formatCount } from "../../explain/index.ts";
 import { fitRows, paragraph, type Terminal } from "../output/terminal.ts";
 import type { HuntedMutant, ListedMutant, MutateResult } from "../../app/mutate/result.ts";
@@ -77,7 +78,7 @@ function survivorSections({ mutants }: MutateResult, style: Style): string[] {
 
 function caughtSection({ mutants }: MutateResult, { paint, columns }: Style): string {
   const counts = new Map<string, number>();
-  for (const { caught } of mutants) if (caught) counts.set(caught.by, (counts.get(caught.by) ?? 0) + 1);
+  for (const { caught } of mutants) if (caught) increment(counts, caught.by);
   const rows = [...counts].sort((a, b) => b[1] - a[1]).map(([check, count]) => [formatCount(count).padStart(5), check]);
   return rows.length === 0 ? "" : [paint.bold(paint.cyan("Caught by")), ...fitRows(rows, columns)].join("\n");
 }

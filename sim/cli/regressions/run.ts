@@ -11,6 +11,7 @@ import { basename, join } from "node:path";
 import { huntingOf } from "../../campaign/subject.ts";
 import { RunTally } from "../../campaign/tally/tally.ts";
 import type { RunResult } from "../../result/result.ts";
+import { errorMessage } from "../../text/errors.ts";
 import type { Args } from "../command.ts";
 import { exitCodeOf, exitCodes, UsageError } from "../exit.ts";
 import { huntSettings } from "../hunt/options.ts";
@@ -120,7 +121,7 @@ interface Unusable {
 function reportUnusable(file: string, error: unknown, args: Args, terminal: Terminal): Unusable {
   if (!args.flag("json")) terminal.print(unusableLine(file, terminal));
   const code = reportFailure(error, { argv: ["regressions", file], isJson: false, terminal });
-  const message = error instanceof Error ? error.message : String(error);
+  const message = errorMessage(error);
   return { file, code, errors: error instanceof InputError ? error.diagnostics : [{ file, message }] };
 }
 

@@ -1,4 +1,5 @@
 /** A run's report for the terminal: what was run, a headline, the timeline, the totals, and last the verdict. */
+import { sumBy } from "../../data/sum.ts";
 import { byCount, countOf, formatCount, formatDuration, formatInstant, listOf } from "../../explain/index.ts";
 import { changeStoryTitle } from "../../explain/changes.ts";
 import { summaryOfFacts } from "../../explain/facts/summary.ts";
@@ -300,7 +301,7 @@ function experimentText({ axes }: Experiment, program: string): string {
 
 /** `13 random faults: 4 ring, 3 pause, …` */
 function randomText({ kinds }: RandomSchedule): string {
-  const total = kinds.reduce((sum, { count }) => sum + count, 0);
+  const total = sumBy(kinds, ({ count }) => count);
   if (total === 0) return "This seed generated no random faults.";
   return `${countOf(total, "random fault")}: ${kinds.map(({ kind, count }) => `${count} ${kind}`).join(", ")}.`;
 }

@@ -7,6 +7,7 @@
  *     checks      ✓ invariants  ✓ linearizable
  */
 import { clusterRows, figuresOf, outageScope } from "../../app/run/figures.ts";
+import { sum } from "../../data/sum.ts";
 import { formatDuration, formatInstant, countOf, formatCount } from "../../explain/index.ts";
 import { staleReadsText } from "../../explain/facts/data.ts";
 import { balanceText } from "../../explain/work.ts";
@@ -79,7 +80,7 @@ function workloadRows(result: RunResult): string[][] {
 /** Such as `of which 3 refused, 2 timed out`, or `all answered`. A failed comparison is an answer like any other. */
 function outcomesText(result: RunResult): string {
   const { number } = figuresOf(result);
-  const unfinished = Object.values(result.pending ?? {}).reduce((sum, count) => sum + count, 0);
+  const unfinished = sum(Object.values(result.pending ?? {}));
   const hasNoneFinished = unfinished === number("operations.invoked");
   const pending = hasNoneFinished ? unfinished : stillWaiting(result, unfinished);
 

@@ -9,6 +9,7 @@
  *     row 5  send     CAUSE = the timer    PREVIOUS_SIBLING = 0 (none)
  *     row 6  send     CAUSE = the timer    PREVIOUS_SIBLING = 5
  */
+import { addTo } from "../../data/maps.ts";
 import { firstWhere } from "../../record/copies/notes.ts";
 import { ELECTED, withinPart } from "../../record/leaders.ts";
 import type { EventKind, TraceEvent, TraceSink } from "../../trace/event.ts";
@@ -140,8 +141,7 @@ export class CausalTrace implements TraceSink {
       }
       case "packetLoss": {
         const link = linkKey(node, peer);
-        if (!this.#packetLosses.has(link)) this.#packetLosses.set(link, []);
-        this.#packetLosses.get(link)!.push(id);
+        addTo(this.#packetLosses, link, id);
         return;
       }
     }

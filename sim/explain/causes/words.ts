@@ -3,6 +3,7 @@
  * fired after 300ms. Meanwhile, n1 crashed." A missing message is only reported, and never called the reason.
  */
 import type { Absence, Cause, MessageFate, SlowHop, Timeout } from "../../record/causes.ts";
+import { capitalized } from "../../text/capitalized.ts";
 import { byCount, countOf, formatCount, formatDuration } from "../../text/units.ts";
 import { listOf } from "../value.ts";
 
@@ -60,7 +61,7 @@ export function causeText(cause: Cause, isExample = false): string {
       const queue = cause.hops.every(({ isQueued }) => isQueued) ? ", including a wait in a queue" : "";
       const how = cause.hops[0]!.isRetransmitted ? ", behind TCP retransmissions" : queue;
       const text = `${cause.hops.map(hopText).join(", and ")}${how}.`;
-      return isExample ? `For example, ${text}` : text.charAt(0).toUpperCase() + text.slice(1);
+      return isExample ? `For example, ${text}` : capitalized(text);
     }
     case "lateElection":
       return timeoutText(cause.timeout);

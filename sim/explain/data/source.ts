@@ -1,4 +1,5 @@
 /** The stacks of a story's steps, and the excerpts of the user's code that a trace stores for the replay. */
+import { sumBy } from "../../data/sum.ts";
 import { countOf } from "../../text/units.ts";
 import { listOf } from "../value.ts";
 
@@ -30,8 +31,7 @@ export type StepStack = readonly (OwnFrame | LibraryFrames)[];
 
 export const isOwnFrame = (frame: StepStack[number]): frame is OwnFrame => "file" in frame;
 
-export const lineCountOf = (excerpts: readonly Excerpt[]): number =>
-  excerpts.reduce((sum, { lines }) => sum + lines.length, 0);
+export const lineCountOf = (excerpts: readonly Excerpt[]): number => sumBy(excerpts, ({ lines }) => lines.length);
 
 /** `41 lines of api.py and test.js` */
 export function excerptsText(excerpts: readonly Excerpt[]): string {

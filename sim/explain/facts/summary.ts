@@ -7,6 +7,7 @@
  *    headline before any other.
  * 3. The facts that are left follow the totals.
  */
+import { capitalized } from "../../text/capitalized.ts";
 import { formatDuration } from "../../text/units.ts";
 import { remarksOf, type RemarkFields } from "../remarks/fields.ts";
 import { harmRemark, type Remark } from "../remarks/remark.ts";
@@ -109,7 +110,7 @@ function sentencesOf(facts: readonly Fact[]): string[] {
     };
     const text = rowOf(fact).wording({ ...fact, ...context } as Fact);
     // The names of nodes keep their case.
-    return text.replace(/^(a|at|no|reads|the)(?= )/, (word) => word[0]!.toUpperCase() + word.slice(1));
+    return text.replace(/^(a|at|no|reads|the)(?= )/, (word) => capitalized(word));
   });
 }
 

@@ -6,17 +6,18 @@
  * Harm is any bad outcome for clients, such as a lost write or an outage. `counts` has the number of operations with
  * each mark (outcome). A fact is one finding of the report's summary. Items of work are jobs and the like.
  */
+import { maxOf } from "../../data/sum.ts";
 import { lengthOf } from "../../metrics/outages/outage.ts";
 import { byCount, countOf, formatCount, formatDuration } from "../../text/units.ts";
 import { outageText } from "../outages.ts";
 import type { Mark, RunFigure } from "./model.ts";
 import { compareFigures, inOneRun } from "../../record/difference.ts";
 import { formatInstant } from "../../text/times.ts";
+import { capitalized } from "../../text/capitalized.ts";
 
 /** An unfinished item counts as harm only after this long, because a busy system always has some in progress. */
 const MIN_OPEN_NS = 1e9;
 
-const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 const were = (count: number, noun: string): string => `${countOf(count, noun)} ${byCount(count, "was", "were")}`;
 const unservedIn = ({ counts }: Totals): number =>
   counts.failed + counts.timedOut + counts.unknown + counts.waiting + counts.delayed;
@@ -54,8 +55,7 @@ function workHarms({ work, faults, stated }: RunFigure): string[] {
   const { noun = "", items = [] } = work ?? {};
   const marked = (mark: Mark) => items.filter((item) => item.mark === mark);
   const count = (mark: Mark): number => marked(mark).length;
-  const longestNs = (mark: Mark): number =>
-    marked(mark).reduce((ns, { sentNs, endNs }) => Math.max(ns, endNs - sentNs), 0);
+  const longestNs = (mark: Mark): number => maxOf(marked(mark), ({ sentNs, endNs }) => endNs - sentNs, 0);
   const waited = (mark: Mark): string =>
     `${countOf(count(mark), noun)} waited up to ${formatDuration(longestNs(mark))}`;
 

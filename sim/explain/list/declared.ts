@@ -8,6 +8,7 @@
  * Repeats of one event are folded by an `EventSeries`, of which there is one for each period. Period 0 is the time
  * before the first fault, and each fault starts the next. A "detail" is an item that the default report leaves out.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import type { EventMetric, Observer } from "../../metrics/declared.ts";
 import type { MetricsConfig } from "../../metrics/index.ts";
 import { partOf } from "../../record/leaders.ts";
@@ -230,8 +231,7 @@ export class DeclaredSteps {
     const { kind, name, data, time, node } = event;
     if (kind === "emit" && !Object.hasOwn(observer.onEvent, name)) return;
 
-    if (!this.#observerMemories.has(observer)) this.#observerMemories.set(observer, observer.begin());
-    const memory = this.#observerMemories.get(observer);
+    const memory = getOrAdd(this.#observerMemories, observer, () => observer.begin());
     const emit = (derivedName: string, fields?: unknown): void => this.#addDerived(derivedName, fields, event);
     const observation = { timeNs: time, source: node, emit };
 

@@ -8,6 +8,8 @@
  * starts the next.
  */
 import { groupBy } from "../../data/group-by.ts";
+import { addTo, getOrAdd } from "../../data/maps.ts";
+import { maxOf } from "../../data/sum.ts";
 import { ELECTED, partOf, PROMOTED, withinPart } from "../../record/leaders.ts";
 import { formatInstant } from "../../text/times.ts";
 import { byCount, countOf } from "../../text/units.ts";
@@ -97,10 +99,14 @@ export class LeaderSteps {
     if (termNumber === undefined) return;
 
     const { terms } = this.#historyOf(partOf(name));
-    if (!terms.has(termNumber)) {
-      terms.set(termNumber, { event: id, timeNs: time, period, candidates: [], lastNs: time, isWon: false });
-    }
-    const term = terms.get(termNumber)!;
+    const term = getOrAdd(terms, termNumber, () => ({
+      event: id,
+      timeNs: time,
+      period,
+      candidates: [],
+      lastNs: time,
+      isWon: false,
+    }));
     term.candidates.push(node);
     term.lastNs = time;
     if (isWon) term.isWon = true;
@@ -167,14 +173,12 @@ export class LeaderSteps {
 
   #addItem(item: Moment, period: number): void {
     const { itemsByPeriod } = this.#historyOf(item.part);
-    if (!itemsByPeriod.has(period)) itemsByPeriod.set(period, []);
-    itemsByPeriod.get(period)!.push(item);
+    addTo(itemsByPeriod, period, item);
     this.unfolded?.push(item);
   }
 
   #historyOf(part = ""): PartHistory {
-    if (!this.#parts.has(part)) this.#parts.set(part, { itemsByPeriod: new Map(), terms: new Map() });
-    return this.#parts.get(part)!;
+    return getOrAdd(this.#parts, part, () => ({ itemsByPeriod: new Map(), terms: new Map() }));
   }
 
   /** The folded items. */
@@ -219,7 +223,7 @@ export class LeaderSteps {
     const splitCount = terms.filter(({ event }) => this.splitVotes.has(event)).length;
 
     // The time span covers every candidacy that is counted. One split vote is one moment.
-    const end = formatInstant(terms.reduce((latestNs, { lastNs }) => Math.max(latestNs, lastNs), 0));
+    const end = formatInstant(maxOf(terms, ({ lastNs }) => lastNs, 0));
     const isOneMoment = terms.length === 1 && (splitCount === 1 || end === formatInstant(terms[0]!.timeNs));
     const until = isOneMoment ? "" : `, until ${end}`;
 

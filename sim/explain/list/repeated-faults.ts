@@ -8,6 +8,8 @@
  * - A *disruption* is a period with one kind of harm to clients, such as unserved operations or stale reads.
  */
 import { groupBy } from "../../data/group-by.ts";
+import { mapValues } from "../../data/records.ts";
+import { sumBy } from "../../data/sum.ts";
 import { HARMS, type Disruption, type HarmCounts } from "../../metrics/disruptions/disruption.ts";
 import type { OutcomeCounts } from "../../record/outcomes.ts";
 import { formatInstant } from "../../text/times.ts";
@@ -101,7 +103,7 @@ function withSeries(
     isInside(timeNs) && kind !== "violation" && effect !== "crash";
   const folded = moments.filter((moment) => isFolded(moment) && !moment.isDetail);
 
-  const elections = folded.reduce((sum, { effect, count = 1 }) => sum + (effect === "election" ? count : 0), 0);
+  const elections = sumBy(folded, ({ effect, count = 1 }) => (effect === "election" ? count : 0));
   const nodes = [...new Set(repeats.flatMap((repeat) => repeat.nodes ?? []))].sort();
   const hitsOtherNodes =
     repeats.some((repeat) => String(repeat.nodes) !== String(first!.nodes)) && nodes.length <= MOST_NODES;
@@ -124,7 +126,7 @@ function withSeries(
 }
 
 const sumOf = <Key extends string>(items: readonly Record<Key, number>[], key: Key): number =>
-  items.reduce((sum, item) => sum + item[key], 0);
+  sumBy(items, (item) => item[key]);
 
 const slowestOf = (items: readonly { slowestNs: number }[]): number => Math.max(...items.map((item) => item.slowestNs));
 
@@ -144,7 +146,7 @@ function unservedTexts(disruptions: readonly Disruption[], facts: SeriesFacts): 
   // The outcomes are summed only if every disruption has them.
   const outcomes = unserved.reduce<Record<string, number> | undefined>((totals, { outcomes: next }) => {
     if (!totals || !next) return undefined;
-    return Object.fromEntries(Object.entries(next).map(([key, count]) => [key, count + (totals[key] ?? 0)]));
+    return mapValues(next, (count, key) => count + (totals[key] ?? 0));
   }, {}) as OutcomeCounts | undefined;
   const total = {
     counts,

@@ -2,6 +2,7 @@
  * A panel's labels. They stand in a column to its right, one below the other in the order of the cells, so none can
  * cover a curve or another label.
  */
+import { sumBy } from "../../data/sum.ts";
 import { shorten } from "../../text/shorten.ts";
 import { BOLD, linesOf, type Canvas } from "../figure/canvas.ts";
 import { noiseMark } from "../noise.ts";
@@ -45,8 +46,7 @@ function fittedRemarks(remarks: readonly string[]): string[] {
 
 const heightOf = ({ heading, remarks }: Label): number => LINE_HEIGHT * (heading.length + remarks.length) + LABEL_GAP;
 
-export const labelsHeight = (labels: readonly Label[]): number =>
-  labels.reduce((sum, label) => sum + heightOf(label), 0);
+export const labelsHeight = (labels: readonly Label[]): number => sumBy(labels, (label) => heightOf(label));
 
 export function drawLabels(canvas: Canvas, labels: readonly Label[], left: number, top: number): void {
   let y = top;

@@ -2,6 +2,7 @@
  * A result lists its remarks (notes that qualify its verdict), and repeats their texts by severity: `warnings`,
  * `notes`, and `unchecked` for harm that no expectation covers.
  */
+import { filterEntries } from "../../data/records.ts";
 import type { Severity } from "./kinds.ts";
 import { bySeverity, harmRemark, remark, type Remark } from "./remark.ts";
 
@@ -22,7 +23,7 @@ export function remarkFields(given: readonly Remark[]): RemarkFields {
     warnings: withSeverity("warning").map(({ text }) => text),
     notes: withSeverity("note").map(({ text }) => text),
   };
-  return Object.fromEntries(Object.entries(fields).filter(([, list]) => list.length > 0));
+  return filterEntries(fields, (_, list) => list.length > 0);
 }
 
 /** A result's remarks, the most serious first. For a result of an earlier release, they are rebuilt from its texts. */

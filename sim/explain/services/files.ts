@@ -1,4 +1,5 @@
 /** The file system and the timers of a service in words. Its trace has journal entries that name files by inode. */
+import { getOrAdd } from "../../data/maps.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { formatBytes } from "../../text/units.ts";
 import { describePayload } from "../../wire/segments.ts";
@@ -73,8 +74,7 @@ export class FilePaths implements TraceSink {
     if (entry === undefined) return;
     const { op, inode, path = this.#bases.get(event.node), to } = entry;
 
-    const names = this.#names.get(event.node) ?? new Map<number, string>();
-    this.#names.set(event.node, names);
+    const names = getOrAdd(this.#names, event.node, () => new Map<number, string>());
     this.#bases.delete(event.node);
     if (op === "base") this.#bases.set(event.node, path!);
 

@@ -6,6 +6,7 @@
  * content of one segment, with the messages that it `started` and the requests that it `answered`. After each event,
  * `traffic.sent` has what was just sent, and `traffic.readable` what has just arrived.
  */
+import { increment } from "../../data/maps.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { abridge } from "../../wire/bytes.ts";
 import type { Conversation, Transmission } from "../../wire/conversations.ts";
@@ -75,7 +76,7 @@ export class WebSocketLog implements TraceSink {
     if (kind === "crash") this.#onCrash(event);
 
     const change = journalEntryOf(event)?.op;
-    if (change === "write") this.#unsynced.set(event.node, (this.#unsynced.get(event.node) ?? 0) + 1);
+    if (change === "write") increment(this.#unsynced, event.node);
     if (change === "fsync") this.#unsynced.delete(event.node);
   }
 

@@ -3,6 +3,7 @@
  * logged, the faults, the operations, the disk errors and the restarts. The other files in this folder then select from
  * these lists, depending on the failure or the metric that is explained. Events are given by id.
  */
+import { addTo } from "../../data/maps.ts";
 import type { Observer } from "../../metrics/declared.ts";
 import { firstWhere } from "../../record/copies/notes.ts";
 import { FaultSpans } from "../../record/faults.ts";
@@ -151,9 +152,7 @@ export class Survey implements TraceSink {
 
   #addEmitted(report: Report): void {
     this.reports.push(report);
-    const sameName = this.emitted.get(report.name);
-    if (sameName === undefined) this.emitted.set(report.name, [report]);
-    else sameName.push(report);
+    addTo(this.emitted, report.name, report);
   }
 
   /** `votes` is just a conventional name, so the field counts only if it is a list of nodes. */

@@ -4,6 +4,7 @@
  * `invocations` are the first events of the counterexample's operations. `survey` is an index of the trace: it has
  * each operation's completion event, and every reply that a node sent for a write.
  */
+import { sumBy } from "../../data/sum.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import { endpointName } from "../names.ts";
 import { formatCount } from "../../text/units.ts";
@@ -53,7 +54,7 @@ export function retrySteps(invocations: readonly TraceEvent[], upTo: number, { s
   const { call, first, second } = retried[0];
   const nameOf = ({ node }: { readonly node: number }): string => endpointName(node, survey.header);
   const mentions = mentionsOf(call);
-  const total = retried.reduce((sum, { repeats }) => sum + repeats, 0);
+  const total = sumBy(retried, ({ repeats }) => repeats);
   const totalNote = total > 1 ? ` (${formatCount(total)} repeated acknowledgements in all)` : "";
   const operation = `${nameOf(call)}'s ${callText(call)}`;
   const secondAcknowledgement = `${nameOf(second)} acknowledges it a second time${totalNote}`;

@@ -7,6 +7,7 @@
  * For each step, the caller uses `run`, then optionally `completeSyncs`, and then `save`. The other public methods
  * are the runtime's callbacks. What a process "shows" is the view of its state that invariants get.
  */
+import { addTo } from "../../data/maps.ts";
 import type { Completion, Operation, Reply, Request } from "../../protocol.ts";
 import type { Body } from "../../runtime/body.ts";
 import type { Device, Held, SyncToken } from "../../runtime/durability/durability.ts";
@@ -148,7 +149,7 @@ export class StepHost implements Host, Device {
         // Relative, so that states which differ only in the number of earlier writes are equal.
         until: this.buffer.relative(until),
       };
-      byReceiver.set(receiver, [...(byReceiver.get(receiver) ?? []), send]);
+      addTo(byReceiver, receiver, send);
     }
 
     const fields = this.#runtime.actor.fields();

@@ -5,6 +5,7 @@
  * separate copies there, or a constant of the protocol's module. `probe.ts` runs a step from both variants, to see
  * whether its result depends on that. A capture is the copy of the durable fields that a `persist()` saves.
  */
+import { mapValues } from "../../data/records.ts";
 import type { Capture } from "../../runtime/durability/capture.ts";
 import type { State } from "../../runtime/snapshot.ts";
 import { separated, type Constants } from "../values/identity.ts";
@@ -18,8 +19,7 @@ export interface Start {
 /** `persist()` compares the durable fields with their last capture by identity, so captures must change with them. */
 function withCaptures(state: ProcessState, change: (field: string, value: unknown) => unknown): ProcessState {
   const { saved, pending } = state.disk;
-  const changed = (capture: Capture): Capture =>
-    Object.fromEntries(Object.entries(capture).map(([field, value]) => [field, change(field, value)]));
+  const changed = (capture: Capture): Capture => mapValues(capture, (value, field) => change(field, value));
   const writes = pending.map((write) =>
     write.type === "save" ? { ...write, capture: changed(write.capture) } : write,
   );
@@ -58,9 +58,7 @@ export function startWithConstants(
   if (input.type === "message") payload = input.body;
   else if (input.type === "operation") payload = input.operation;
 
-  const fields: State = Object.fromEntries(
-    Object.entries(state.fields).map(([field, value]) => [field, insert(value)]),
-  );
+  const fields: State = mapValues(state.fields, (value) => insert(value));
   const changed = Object.keys(fields).filter((field) => !Object.is(fields[field], state.fields[field]));
   if (changed.length === 0 && insert(payload) === payload) return undefined;
   // A field that is listed alone in `sharing` is restored without being copied, so it keeps the constant itself.

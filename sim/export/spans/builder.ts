@@ -1,4 +1,5 @@
 /** Turns events into spans: an operation is a trace, with a span for each attempt and each handler that it causes. */
+import { getOrAdd } from "../../data/maps.ts";
 import { endpointName, isClient } from "../../explain/names.ts";
 import type { TraceEvent, TraceHeader } from "../../trace/event.ts";
 import { InFlight, Recent } from "../recent.ts";
@@ -306,8 +307,7 @@ export class SpanBuilder {
     if (event.name === "job.accepted" && context !== undefined) this.#links.produced([["job", job]], context.span.root);
     if (event.name !== "job.received" && event.name !== "job.processed") return undefined;
     const key = `${event.node} ${job}`;
-    const jobs = this.#jobs.get(event.node) ?? new Set();
-    this.#jobs.set(event.node, jobs);
+    const jobs = getOrAdd(this.#jobs, event.node, () => new Set());
     const earlier = this.#open.take(key);
     this.#abandon(earlier, event.name === "job.processed" ? "processed" : "redelivered");
     jobs.delete(key);

@@ -6,6 +6,7 @@
  * after its first request, such as `SELECT`. If it delivers a broker's messages to a consumer (a `Handover`), there
  * is also a `process` span, linked to the OpenTelemetry traces that published them.
  */
+import { maxOf } from "../../data/sum.ts";
 import { serviceOf, Traffic } from "../../explain/services/traffic.ts";
 import type { TraceEvent, TraceHeader } from "../../trace/event.ts";
 import type { Transmission } from "../../wire/conversations.ts";
@@ -112,7 +113,7 @@ export class ServiceSpans {
 
     const firstDelivery = deliveries[0]!;
     const queue = firstDelivery.queue ?? "";
-    const attempt = histories.reduce((most, history) => Math.max(most, history.attempt), 1);
+    const attempt = maxOf(histories, (history) => history.attempt, 1);
     const isBatch = histories.length > 1;
     // A delivery over HTTP is labelled as SQS.
     const fallbackSystem = deliveringOperation.protocol === "http" ? "aws_sqs" : deliveringOperation.protocol;

@@ -1,5 +1,6 @@
 /** A span in OpenTelemetry's terms, before it is encoded. */
 import { digestOf } from "../../data/hash.ts";
+import { mapValues } from "../../data/records.ts";
 import { endpointName } from "../../explain/names.ts";
 import type { TraceEvent, TraceHeader } from "../../trace/event.ts";
 import type { Fields } from "../stream.ts";
@@ -101,7 +102,7 @@ export function attributeOf(value: unknown): string | number | boolean {
 }
 
 export function attributesOf(fields: Fields): Attributes {
-  return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, attributeOf(value)]));
+  return mapValues(fields, (value) => attributeOf(value));
 }
 
 export function markFailed(span: Span, type: string, message = type): void {

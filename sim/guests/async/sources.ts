@@ -7,6 +7,7 @@
  * The `Layout` maps the user's files to paths on the node's simulated disk. It is flat for `defineNode`, whose disk
  * does not have the project's source files.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import type { Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import { BUNDLE_FILE } from "./bridge.ts";
 import type { NodeBundle } from "./bundle.ts";
@@ -87,9 +88,7 @@ export class Sources {
   /** `file:line:column`, relative to the root folder; empty for code that the compiler added. */
   position(line: number, column: number, script = BUNDLE_FILE): string {
     const key = `${script}:${line}:${column}`;
-    const position = this.#positions.get(key) ?? this.#find(line - 1, column - 1, script);
-    this.#positions.set(key, position);
-    return position;
+    return getOrAdd(this.#positions, key, () => this.#find(line - 1, column - 1, script));
   }
 
   /** The path on the node's disk of the module at this line; empty if it has none. */

@@ -1,4 +1,5 @@
 /** A Maelstrom node in any language on virtual time: a real program whose stdin and stdout are connected to a link. */
+import { getOrAdd } from "../../data/maps.ts";
 import type { AnyMessage, AnyProtocol, Value } from "../../protocol.ts";
 import { COMMAND, SIGTERM, SOCKETS, type Orchestrator, type SocketLayer } from "../../runtime/process.ts";
 import { ProcessExit } from "../../runtime/thrown.ts";
@@ -28,7 +29,7 @@ const runs = new WeakMap<Orchestrator, ServicesRun>();
 /** Such nodes talk only through their streams, so no host name resolves. */
 function runOf({ machine }: GuestCtx): ServicesRun {
   const orchestrator = machine.orchestrator as Orchestrator;
-  const run = runs.get(orchestrator) ?? {
+  return getOrAdd(runs, orchestrator, () => ({
     requests: { onSend: () => true },
     resolve: () => [],
     pointHost: () => undefined,
@@ -38,9 +39,7 @@ function runOf({ machine }: GuestCtx): ServicesRun {
     dataAfterJobs: () => undefined,
     inputsOf: () => undefined,
     onEnd: (dispose) => orchestrator.onEnd(dispose),
-  };
-  runs.set(orchestrator, run);
-  return run;
+  }));
 }
 
 function enter(state: GuestState, ctx: GuestCtx, act: (process: ProgramProcess) => void): void {

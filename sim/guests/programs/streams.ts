@@ -10,6 +10,7 @@
  * Not modelled: IPv6 beyond its loopback address, and Linux's hash for SO_REUSEPORT (the peer's port picks the
  * listener).
  */
+import { increment } from "../../data/maps.ts";
 import { seconds, ms, type AnyMessage } from "../../protocol.ts";
 import { accepts, isLoopback, listenerOn, LOOPBACK } from "../tcp/addresses.ts";
 import { Connection, RECEIVE_BUFFER_BYTES } from "../tcp/connection.ts";
@@ -255,7 +256,7 @@ export class Streams {
       },
       onData: (data) => (held.isHolding ? this.#holdInput(id, stream, data) : this.#onInput(id, stream, data)),
       onAcknowledged: (bytes) => {
-        this.#acknowledged.set(id, (this.#acknowledged.get(id) ?? 0) + bytes);
+        increment(this.#acknowledged, id, bytes);
         if (connection.isWriterBlocked) this.requestAcknowledgements();
         connection.isWriterBlocked = false;
       },

@@ -3,6 +3,7 @@
  * After a timeout it starts again at the oldest unacknowledged segment, and each acknowledgement lets further ones
  * follow.
  */
+import { sumBy } from "../../data/sum.ts";
 import { CongestionWindow, PACKET_BYTES } from "../../kernel/congestion-window.ts";
 
 type Unacknowledged<Segment> = readonly { readonly segment: Segment; readonly bytes: number }[];
@@ -21,10 +22,7 @@ export class Recovery<Segment extends { readonly seq?: number; urgent?: true }> 
   }
 
   onAcknowledged(unacknowledged: Unacknowledged<Segment>, nowNs: number): Segment[] {
-    const stillInFlight = unacknowledged.reduce(
-      (sum, { segment, bytes }) => sum + (segment.seq! <= this.#lastSeq ? bytes : 0),
-      0,
-    );
+    const stillInFlight = sumBy(unacknowledged, ({ segment, bytes }) => (segment.seq! <= this.#lastSeq ? bytes : 0));
     this.#window.onAcknowledged(Math.ceil((this.#bytesInFlight - stillInFlight) / PACKET_BYTES), nowNs);
     return this.#fill(unacknowledged);
   }

@@ -7,6 +7,7 @@
  * A `Recording` has the series that were scraped during one run. An *episode* is one period in which an alert was
  * active.
  */
+import { minOf } from "../../data/sum.ts";
 import { exporters } from "../series/exporters/index.ts";
 import type { SeriesSource } from "../series/scraper.ts";
 import { baselinesOf, extendBack, healthyPeriod, type Period } from "../series/steady.ts";
@@ -91,7 +92,7 @@ function addSteadyPast(run: MonitoredRun, recordings: readonly Recording[], rule
   // The healthy period comes from the control if there is one, and otherwise from before the run's first fault.
   const { recording, outages } = run.control ?? run;
   const { intervalMs } = recording.store;
-  const firstFaultNs = run.faults.reduce((first, { fromNs }) => Math.min(first, fromNs), Infinity);
+  const firstFaultNs = minOf(run.faults, ({ fromNs }) => fromNs);
   const untilNs = Math.min(run.workload.untilNs, run.endNs, run.control === undefined ? firstFaultNs : Infinity);
   const period = healthyPeriod(periodOf({ ...run.workload, untilNs }), outages.map(periodOf), intervalMs);
   if (period === undefined) return false;

@@ -10,6 +10,8 @@
  *
  * Episodes have times in milliseconds, and spans in nanoseconds.
  */
+import { addTo } from "../../data/maps.ts";
+import { minOf } from "../../data/sum.ts";
 import { seriesKey } from "../series/labels.ts";
 import type { Episode, Rule } from "./rules.ts";
 import type { Timing } from "./timing.ts";
@@ -49,12 +51,11 @@ export class Credit {
 
   constructor(circumstances: Circumstances) {
     this.#circumstances = circumstances;
-    this.#firstFaultNs = circumstances.faults.reduce((first, { fromNs }) => Math.min(first, fromNs), Infinity);
+    this.#firstFaultNs = minOf(circumstances.faults, ({ fromNs }) => fromNs);
     for (const episode of circumstances.control?.episodes ?? []) {
       const byLabels = this.#twins.get(episode.rule) ?? new Map<string, Episode[]>();
       const key = seriesKey(episode.labels);
-      if (!byLabels.has(key)) byLabels.set(key, []);
-      byLabels.get(key)!.push(episode);
+      addTo(byLabels, key, episode);
       this.#twins.set(episode.rule, byLabels);
     }
   }

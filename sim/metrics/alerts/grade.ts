@@ -5,6 +5,7 @@
  * An *episode* is one activation of an alert: it becomes pending, may fire, and may resolve. `Credit` decides whether
  * an episode fired because of a fault or outage, by comparing it with the same run without faults.
  */
+import { maxOf } from "../../data/sum.ts";
 import { Credit, overlaps, type Circumstances, type Span } from "./credit.ts";
 import type { Disruption, Symptom } from "./impact.ts";
 import type { Episode } from "./rules.ts";
@@ -167,7 +168,7 @@ export function grade(observed: Observed): Pick<AlertGrades, "fired" | "outages"
  */
 function triggerNs({ fromNs }: Span, faults: readonly Span[]): number {
   const active = faults.filter((fault) => overlaps(fault, { fromNs, untilNs: fromNs + IN_FLIGHT_NS }));
-  const lastNs = active.reduce((last, fault) => Math.max(last, fault.fromNs), 0);
+  const lastNs = maxOf(active, (fault) => fault.fromNs, 0);
   return Math.min(lastNs, fromNs);
 }
 

@@ -1,4 +1,5 @@
 /** Evaluates alerting and recording rules over scraped samples, as Prometheus's rule manager does. */
+import { getOrAdd } from "../../data/maps.ts";
 import { labelsOf, NAME, seriesKey, withLabels, withoutName, type Labels } from "../series/labels.ts";
 import type { Sample, SeriesStore } from "../series/store.ts";
 import { EvaluationError, selectorsIn, type Expr } from "./promql/ast.ts";
@@ -162,8 +163,7 @@ class AlertState {
   }
 
   #resolve(key: string, episode: Episode, timeMs: number): void {
-    const sinceMs = this.#missingSinceMs.get(key) ?? timeMs;
-    this.#missingSinceMs.set(key, sinceMs);
+    const sinceMs = getOrAdd(this.#missingSinceMs, key, () => timeMs);
     if (episode.firedMs !== null && timeMs - sinceMs < this.#rule.keepFiringForMs) return;
     episode.resolvedMs = timeMs;
     this.#active.delete(key);

@@ -3,6 +3,7 @@
  * still in flight. A *row* is an operation's position in the `FateLog`. `floors` are the shortest waits that can
  * count as an outage.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import { floorsFor, type OutageFloors } from "../outages/outage.ts";
 import { quantileOf, type FateLog } from "../../record/operations.ts";
 import type { Fate, FateRules } from "./record.ts";
@@ -63,8 +64,7 @@ function usualLatencies({ operations: log, faults: { firstNs } }: RunRecord): Ma
   for (let row = 0; row < log.length; row += 1) {
     if (!log.isCompleted(row)) continue;
     const name = log.names[row]!;
-    if (!byName.has(name)) byName.set(name, { waits: [], healthy: 0 });
-    const successes = byName.get(name)!;
+    const successes = getOrAdd(byName, name, () => ({ waits: [], healthy: 0 }));
     successes.waits.push(log.waitOf(row));
     if (log.endsNs[row]! <= firstNs) successes.healthy = successes.waits.length;
     fastestNs = Math.min(fastestNs, log.waitOf(row));

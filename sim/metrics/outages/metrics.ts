@@ -2,6 +2,7 @@
  * Availability and outages as metrics. `LongestWaits` has a clock for each scope (all operations, reads, writes, or one
  * client), which measures the longest time without a success. `Downtime` has the list of outages.
  */
+import { maxOf } from "../../data/sum.ts";
 import { MIN_AFFECTED } from "../../trace/outage.ts";
 import type { MetricInfo, MetricMoment, MetricValues } from "../metric.ts";
 import { outagesOrWaits, type Downtime } from "./downtime.ts";
@@ -52,7 +53,7 @@ export function availabilityValues(waits: LongestWaits, downtime: Downtime, nowN
   return {
     ...values,
     "unavailable.total": totalOf(outagesOrWaits(outages, downtime.waits)),
-    "outages.longest": outages.reduce((most, outage) => Math.max(most, lengthOf(outage)), 0),
+    "outages.longest": maxOf(outages, (outage) => lengthOf(outage), 0),
     "outages.count": outages.length,
     "operations.unserved": unserved,
   };

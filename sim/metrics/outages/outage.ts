@@ -1,4 +1,5 @@
 /** An outage: a period in which the operations that clients sent were not served. Times are nanoseconds. */
+import { sumBy } from "../../data/sum.ts";
 
 /** Which operations were affected, from the widest scope to the narrowest. `some`: a share of them was unserved. */
 export const outageScopes = ["all", "writes", "reads", "client", "some"] as const;
@@ -73,7 +74,7 @@ type Span = Pick<Outage, "fromNs" | "untilNs">;
 
 export const lengthOf = ({ fromNs, untilNs }: Span): number => untilNs - fromNs;
 
-export const totalOf = (spans: readonly Span[]): number => spans.reduce((sum, span) => sum + lengthOf(span), 0);
+export const totalOf = (spans: readonly Span[]): number => sumBy(spans, (span) => lengthOf(span));
 
 export const overlapOf = (a: Span, b: Span): number =>
   Math.max(0, Math.min(a.untilNs, b.untilNs) - Math.max(a.fromNs, b.fromNs));

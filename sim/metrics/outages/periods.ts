@@ -8,6 +8,7 @@
  *
  * A row is an operation's index in the `FateLog`. Lists of rows are in order of sending.
  */
+import { sumBy } from "../../data/sum.ts";
 import { quantileOf } from "../../record/operations.ts";
 import type { Fates } from "../fates/fates.ts";
 import { isUnserved } from "../fates/record.ts";
@@ -69,7 +70,7 @@ export class SentOperations {
 
   /** How many operations these unserved ones stand for. */
   missesIn(unserved: readonly number[]): number {
-    return unserved.reduce((sum, row) => sum + this.#misses[row]!, 0);
+    return sumBy(unserved, (row) => this.#misses[row]!);
   }
 
   #unservedIn(rows: readonly number[]): number[] {

@@ -1,4 +1,5 @@
 /** The longest time without a success: for all operations, the reads, the writes and each client. */
+import { maxOf } from "../../data/sum.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import { OutageClock, timeoutRefusalOf, type LongPoll } from "../../trace/outage.ts";
 import { kindOf } from "../operations.ts";
@@ -74,7 +75,7 @@ export class LongestWaits {
   longestWithWarmupNs(scope: WaitScope, nowNs: number): number {
     if (scope !== "client") return this.clockOf(scope, nowNs)?.longestWithWarmupNs(nowNs) ?? 0;
     const clients = [...this.#clocks].filter(([key]) => typeof key === "number");
-    return clients.reduce((worst, [, clock]) => Math.max(worst, clock.longestWithWarmupNs(nowNs)), 0);
+    return maxOf(clients, ([, clock]) => clock.longestWithWarmupNs(nowNs), 0);
   }
 
   #clock(key: "reads" | "writes" | number): OutageClock {

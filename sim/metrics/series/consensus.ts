@@ -1,4 +1,5 @@
 /** Leadership and replication lag as series, for any protocol or part whose nodes show `role` or `commitIndex`. */
+import { getOrAdd } from "../../data/maps.ts";
 import type { Change, TraceEvent } from "../../trace/event.ts";
 import { partOf, withinPart } from "../../record/leaders.ts";
 import { builtIn } from "./families.ts";
@@ -25,8 +26,7 @@ export class ConsensusSeries {
 
   change(node: number, change: Change): void {
     for (const field in change) {
-      if (!this.#fields.has(field)) this.#fields.set(field, FIELD.exec(field));
-      const match = this.#fields.get(field);
+      const match = getOrAdd(this.#fields, field, () => FIELD.exec(field));
       const update = change[field];
       if (!match || update?.type !== "set") continue;
 
@@ -69,10 +69,7 @@ export class ConsensusSeries {
   }
 
   #member(part: string, node: number): Member {
-    let members = this.#parts.get(part);
-    if (members === undefined) this.#parts.set(part, (members = new Map()));
-    let member = members.get(node);
-    if (member === undefined) members.set(node, (member = {}));
-    return member;
+    const members = getOrAdd(this.#parts, part, () => new Map());
+    return getOrAdd(members, node, () => ({}));
   }
 }

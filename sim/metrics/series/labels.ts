@@ -1,3 +1,5 @@
+import { getOrAdd } from "../../data/maps.ts";
+
 /** The labels of a time series. As in Prometheus, the metric's name is the label `__name__`, and no value is empty. */
 export type Labels = ReadonlyMap<string, string>;
 
@@ -18,9 +20,7 @@ const nameless = new WeakMap<Labels, Labels>();
 
 export function withoutName(labels: Labels): Labels {
   if (!labels.has(NAME)) return labels;
-  const rest = nameless.get(labels) ?? filterLabels(labels, (name) => name !== NAME);
-  nameless.set(labels, rest);
-  return rest;
+  return getOrAdd(nameless, labels, () => filterLabels(labels, (name) => name !== NAME));
 }
 
 const escaped = (value: string): string => value.replace(/[\\"]/g, "\\$&").replaceAll("\n", "\\n");

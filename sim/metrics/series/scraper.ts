@@ -4,6 +4,7 @@
  * A `Target` is one scraped process, and an `Instrument` is one of its counters, gauges or histograms. Events update the
  * instruments, and each scrape passes those of the targets that are up to the listener.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import { LEAVES, type Annotation, type TraceEvent, type TraceSink } from "../../trace/event.ts";
 import type { DeclaredMetrics } from "../declared.ts";
 import { ConsensusSeries } from "./consensus.ts";
@@ -172,8 +173,7 @@ export class Scraper implements TraceSink {
     const instruments = [...this.#clients.instruments(), ...this.#simulator.instruments()];
     for (const target of [...this.#targets, ...(this.#exported?.targets ?? [])]) {
       if (target.status === "absent") continue;
-      const up = this.#up.get(target) ?? new Instrument(builtIn.up, target.labels);
-      this.#up.set(target, up);
+      const up = getOrAdd(this.#up, target, () => new Instrument(builtIn.up, target.labels));
 
       // An exporter that runs beside a node still responds while the node is down.
       const sidecar = this.#exported?.sidecarOf(target);

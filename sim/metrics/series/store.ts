@@ -1,6 +1,8 @@
 /** Samples in memory, for PromQL to query. Times are milliseconds, as in Prometheus. */
+import { addTo } from "../../data/maps.ts";
 import { NAME, seriesKey, type Labels } from "./labels.ts";
 import type { Past } from "./past.ts";
+import { bisect } from "../../data/bisect.ts";
 
 export interface StoredSeries {
   readonly labels: Labels;
@@ -18,13 +20,7 @@ export interface Sample {
 
 /** How many of the ascending `times` are at most `time`. */
 export function countUpTo(times: readonly number[], time: number): number {
-  let [low, high] = [0, times.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (times[middle]! <= time) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return bisect(0, times.length, (at) => times[at]! <= time);
 }
 
 export class SeriesStore {
@@ -87,8 +83,7 @@ export class SeriesStore {
     if (known !== undefined) return known;
     const [series, name] = [{ labels, times: [], values: [], staleTimes: [] }, labels.get(NAME) ?? ""];
     this.#byKey.set(seriesKey(labels), series);
-    if (!this.#byName.has(name)) this.#byName.set(name, []);
-    this.#byName.get(name)!.push(series);
+    addTo(this.#byName, name, series);
     return series;
   }
 }

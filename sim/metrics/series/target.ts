@@ -1,4 +1,5 @@
 /** A scrape target: the counters, gauges and histograms of one process. */
+import { getOrAdd } from "../../data/maps.ts";
 import { BUCKETS, sampleNames, type Family } from "./families.ts";
 import { labelsOf, NAME, withLabels, type Labels } from "./labels.ts";
 
@@ -49,12 +50,9 @@ export class Target {
 
   /** Creates the instrument at 0 on first use. */
   of(family: Family, labels?: OwnLabels): Instrument {
-    let instruments = this.#families.get(family);
-    if (instruments === undefined) this.#families.set(family, (instruments = new Map()));
+    const instruments = getOrAdd(this.#families, family, () => new Map());
     const key = keyOf(labels);
-    let instrument = instruments.get(key);
-    if (instrument === undefined) instruments.set(key, (instrument = new Instrument(family, this.#merge(labels))));
-    return instrument;
+    return getOrAdd(instruments, key, () => new Instrument(family, this.#merge(labels)));
   }
 
   remove(family: Family, labels?: OwnLabels): void {

@@ -2,6 +2,7 @@
  * Write A is older than write B if A was acknowledged before B started. A read is stale by the writes that are newer
  * than the one it returned, and were acknowledged before it started. Of several writes of its value, the newest counts.
  */
+import { increment } from "../../data/maps.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import type { Invocation } from "../metric.ts";
 import { FRESH, identityOf, type KeyHistory, type Lag } from "./history.ts";
@@ -27,7 +28,7 @@ export class RegisterHistory implements KeyHistory {
     const written = name === "cas" && Array.isArray(argument) ? (argument[1] as unknown) : argument;
     const value = name === "delete" ? null : identityOf(written);
     this.#open ??= new Map();
-    this.#open.set(value, (this.#open.get(value) ?? 0) + 1);
+    increment(this.#open, value);
     return value;
   }
 

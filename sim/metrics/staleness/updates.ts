@@ -3,6 +3,7 @@
  * how long. Each key has a `KeyHistory` for the workload's data type, which keeps four numbers for each update. This
  * file routes the operations to those histories, and knows when the results cannot be trusted.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import { PassingMap } from "../../data/passing-map.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import type { Invocation } from "../metric.ts";
@@ -58,11 +59,7 @@ export class Updates {
   invoke({ name, key, data, operation }: TraceEvent): void {
     if (!this.#dataType.updates.includes(name)) return;
 
-    let history = this.#histories.get(key);
-    if (history === undefined) {
-      history = new this.#dataType.History();
-      this.#histories.set(key, history);
-    }
+    const history = getOrAdd(this.#histories, key, () => new this.#dataType.History());
     this.#pendingUpdates.set(operation, { key, update: history.begin(name, data) });
   }
 

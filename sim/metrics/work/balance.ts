@@ -2,6 +2,7 @@
  * The *balance* of one kind of work, such as jobs: how many items were accepted in a run, and what became of them. It
  * also defines the metrics `work.NAME.accepted`, `work.NAME.lost` and so on.
  */
+import { sumBy } from "../../data/sum.ts";
 import type { Work } from "../../protocol/work.ts";
 import type { MetricInfo, MetricValues } from "../metric.ts";
 
@@ -71,7 +72,7 @@ export function workInfos(work: DeclaredWork = {}): Record<string, MetricInfo> {
 }
 
 export const endedAs = ({ endings }: WorkBalance, wanted: Ending["outcome"]): number =>
-  endings.reduce((sum, { outcome, count }) => sum + (outcome === wanted ? count : 0), 0);
+  sumBy(endings, ({ outcome, count }) => (outcome === wanted ? count : 0));
 
 /** Work that does not apply to the run is not measured. */
 export function workValues(work: DeclaredWork | undefined, balances: readonly WorkBalance[]): MetricValues {

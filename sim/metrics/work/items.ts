@@ -1,4 +1,5 @@
 /** Each item of a protocol's declared work, such as a record or a job, from its acceptance to its end. */
+import { getOrAdd } from "../../data/maps.ts";
 import { BAD_OUTCOMES } from "./balance.ts";
 import { WorkWatch } from "./watch.ts";
 import type { Work } from "../../protocol/work.ts";
@@ -49,8 +50,7 @@ export class WorkItems implements TraceSink {
   #note(event: string, key: string, at: WorkMoment): void {
     const work = this.#work;
     const item = this.#latest.get(key);
-    const duplicates = this.#duplicates.get(key) ?? [];
-    this.#duplicates.set(key, duplicates);
+    const duplicates = getOrAdd(this.#duplicates, key, () => []);
     if (event === work.duplicated) duplicates.push(at);
     else if (event !== work.accepted) {
       const bad = BAD_OUTCOMES.find((outcome) => Object.hasOwn(work[outcome] ?? {}, event));

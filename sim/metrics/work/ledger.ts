@@ -8,6 +8,7 @@
  * An *ending* is one way to end without completing, such as "dead-lettered", with its count. The protocol's `Work`
  * declaration names the events that complete and end items. Percentiles are per mille, so 100 is the 10th.
  */
+import { maxOf, sumBy } from "../../data/sum.ts";
 import { seconds } from "../../kernel/time.ts";
 import type { Work } from "../../protocol/work.ts";
 import { Histogram } from "../histogram.ts";
@@ -153,7 +154,7 @@ export class Ledger {
   balance(endNs: number, withinNs: number | undefined, isFaultActive: boolean): WorkBalance {
     const open = [...this.#open.values()];
     const countOlderThan = (ageNs: number): number =>
-      open.reduce((sum, { count, sinceNs }) => sum + (endNs - sinceNs > ageNs ? count : 0), 0);
+      sumBy(open, ({ count, sinceNs }) => (endNs - sinceNs > ageNs ? count : 0));
 
     const [fastNs, medianNs] = this.#completionTimes.percentiles(100, 500);
     const stallNs = Math.max(MIN_OVERDUE_NS, STALL_MEDIANS * (medianNs ?? 0));
@@ -171,7 +172,7 @@ export class Ledger {
       open: countOlderThan(-Infinity),
       overdue: countOlderThan(withinNs ?? Math.max(MIN_OVERDUE_NS, usualNs)),
       waiting: countOlderThan(withinNs ?? Math.max(MIN_OVERDUE_NS, 2 * (fastNs ?? 0))),
-      oldestNs: open.reduce((oldest, { sinceNs }) => Math.max(oldest, endNs - sinceNs), 0),
+      oldestNs: maxOf(open, ({ sinceNs }) => endNs - sinceNs, 0),
     };
   }
 }

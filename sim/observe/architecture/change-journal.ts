@@ -12,6 +12,7 @@
  * `event` records during the run. Afterwards `writersOf`, `skippersOf` and `causeOf` find the requests involved, and
  * `storyOf` turns them into the steps of the report.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import type { ChangeFact, ChangeStep, ChangeStory, SeenWrite } from "../../explain/changes.ts";
 import type { ArchitectureFacts } from "../../runtime/architecture.ts";
 import type { CallEnded, CallStarted, CallWritten, HandlerEnded, HandlerReceived } from "../../trace/architecture.ts";
@@ -158,11 +159,7 @@ export class ChangeJournal {
 
   /** Appends a step to the request `cause`. */
   #add(cause: number, { time, id, node }: TraceEvent, step: { fact: ChangeFact } | { call: Call }): void {
-    let log = this.#byCause.get(cause);
-    if (log === undefined) {
-      log = { kept: [], omitted: 0, written: new Map(), isBroken: false };
-      this.#byCause.set(cause, log);
-    }
+    const log = getOrAdd(this.#byCause, cause, () => ({ kept: [], omitted: 0, written: new Map(), isBroken: false }));
     if (this.#byCause.size > MAX_REQUESTS) this.#byCause.delete(this.#byCause.keys().next().value!);
 
     log.kept.push({ atNs: time, event: id, node, ...step });

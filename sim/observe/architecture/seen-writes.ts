@@ -6,6 +6,7 @@
  * in one store.
  */
 import { equal } from "../../data/equal.ts";
+import { addTo } from "../../data/maps.ts";
 import { isCall, isWrite, shownRows, type Call, type CallEntry, type Entry } from "./change-entries.ts";
 
 export interface RowWrite {
@@ -40,8 +41,7 @@ export class SeenWrites {
       const doneNs = call.ended?.reply.type === "ok" ? endOf(call) : Infinity;
       for (const { key, value } of rowsWrittenBy(call)) {
         const row = `${call.started.target} ${key}`;
-        if (!this.#byRow.has(row)) this.#byRow.set(row, []);
-        this.#byRow.get(row)!.push({ entry, key, value, doneNs });
+        addTo(this.#byRow, row, { entry, key, value, doneNs });
       }
     }
   }

@@ -6,6 +6,7 @@
  * `open`, the level, is the number not yet finished. `growing` means an increase beyond noise. `rising` is the weaker
  * sign of a steady increase, however small.
  */
+import { addTo } from "../../data/maps.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import type { Run } from "../../run/run.ts";
 import type { Observer } from "../../run/observer.ts";
@@ -57,7 +58,7 @@ export function observeBacklog(run: Run): Observer | undefined {
     operations.push({ accepted, open });
     for (const watch of run.observer(observeWork).sinks) {
       const balance = watch.balance(timeNs, false);
-      if (balance !== undefined) work.set(balance.name, [...(work.get(balance.name) ?? []), balance]);
+      if (balance !== undefined) addTo(work, balance.name, balance);
     }
   };
 

@@ -16,7 +16,7 @@
  * For example, n2 crashes at 5 s, n1 is partitioned at 10 s, and writes then time out. If the same writes succeed in
  * the control without the crash, and also in the one without the partition, the disruption needs both.
  */
-import { sum } from "../../data/sum.ts";
+import { maxOf, sum, sumBy } from "../../data/sum.ts";
 import { hasEffect } from "../../faults/kinds.ts";
 import type { Disrupted, Disruption } from "../../metrics/disruptions/disruption.ts";
 import { isEffective, type FaultSpan } from "../../record/faults.ts";
@@ -116,7 +116,7 @@ function isStalerThan(healthy: FateLog, log: FateLog, { disruption, rows }: Disr
 
   const agesNs = rows.map((row) => log.lags.get(row)!.ns);
   const healthyAgesNs = twins.flatMap((row) => healthy.lags.get(row)?.ns ?? []);
-  const oldestHealthyNs = [...healthy.lags.values()].reduce((most, { ns }) => Math.max(most, ns), 0);
+  const oldestHealthyNs = maxOf([...healthy.lags.values()], ({ ns }) => ns, 0);
 
   // The report quotes the greatest age, so that must be about the same too.
   if (healthyAgesNs.length > 0 && agesNs.some((ns) => ns > STALER_RATIO * oldestHealthyNs)) return true;
@@ -218,7 +218,7 @@ function blamedOccurrences(faults: readonly (readonly FaultSpan[])[], startNs: n
 function hasLessHarm({ disruption: { type }, rows }: Disrupted, log: FateLog, control: FateLog): boolean {
   const startsNs = new Float64Array(rows.map((row) => log.startsNs[row]!)).sort();
   const waitsNs = new Float64Array(rows.flatMap((row) => (log.isCompleted(row) ? log.waitOf(row) : []))).sort();
-  const failureNs = rows.reduce((most, row) => Math.max(most, log.waitOf(row)), 1);
+  const failureNs = maxOf(rows, (row) => log.waitOf(row), 1);
 
   // A failure costs as much as the disruption's longest wait. A wait below its shortest completed one costs nothing.
   const costOf = (anyLog: FateLog, row: number): number => {
@@ -229,7 +229,7 @@ function hasLessHarm({ disruption: { type }, rows }: Disrupted, log: FateLog, co
   };
 
   const totalOf = (anyLog: FateLog): number =>
-    anyLog.rowsBetween(startsNs[0]!, startsNs.at(-1)! + 1).reduce((sum, row) => sum + costOf(anyLog, row), 0);
+    sumBy(anyLog.rowsBetween(startsNs[0]!, startsNs.at(-1)! + 1), (row) => costOf(anyLog, row));
   return 2 * totalOf(control) <= totalOf(log);
 }
 
@@ -243,7 +243,7 @@ function withUsualLateness(work: Extract<Disruption, { type: "work" }>, run: Run
     const duringPeriod = items.filter(({ sinceNs, doneNs }) => sinceNs <= work.untilNs && doneNs > work.fromNs);
     return {
       type: "typical",
-      value: duringPeriod.reduce((sum, { count, sinceNs, doneNs }) => sum + count * (doneNs - sinceNs), 0),
+      value: sumBy(duringPeriod, ({ count, sinceNs, doneNs }) => count * (doneNs - sinceNs)),
     };
   };
   return compareFigures(latenessOf(healthy), latenessOf(run)) < 0 ? work : { ...work, needs: [] };

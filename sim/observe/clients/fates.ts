@@ -5,6 +5,8 @@
  * An operation has two identifiers. Its row is its index in the run's log, and its id is the event that invoked it.
  * The result uses ids.
  */
+import { getOrAdd } from "../../data/maps.ts";
+import { maxOf } from "../../data/sum.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import type { FateLog } from "../../record/operations.ts";
 import { MOST_NOTES, type FateNotes } from "../../metrics/fates/record.ts";
@@ -74,8 +76,7 @@ function placesOf({ world, options }: Run, log: FateLog): Labels["places"] {
   const partitionByKey = new Map<string, string | undefined>();
   function dataPartitionOf(row: number): string | undefined {
     const key = log.keys[row]!;
-    if (!partitionByKey.has(key)) partitionByKey.set(key, options.host ? undefined : partitionOf(key, world));
-    return partitionByKey.get(key);
+    return getOrAdd(partitionByKey, key, () => (options.host ? undefined : partitionOf(key, world)));
   }
 
   return [
@@ -198,7 +199,7 @@ function partialOutageRemarks({ expectations, outages = [] }: RunResult): Remark
     // A limit on writes is not about an outage of reads, and the other way round.
     const oppositeScope = scope === "reads" ? "writes" : "reads";
     const related = scope === "all" ? outages : outages.filter((outage) => outage.scope !== oppositeScope);
-    const lengthNs = related.reduce((longestNs, outage) => Math.max(longestNs, lengthOf(outage)), 0);
+    const lengthNs = maxOf(related, (outage) => lengthOf(outage), 0);
     if (lengthNs > limit.value) remarks.push(remark("outage.partial", name, { lengthNs }));
   }
   return remarks;

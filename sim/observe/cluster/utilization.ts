@@ -2,6 +2,7 @@
  * Measures the share of time for which each CPU, disk and link was busy, and reports the busiest of each resource as
  * `utilization.*`. Only the resources that the scenario limits get meters, so other runs pay nothing.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import {
   RESOURCES,
   SATURATED_SHARE,
@@ -40,8 +41,7 @@ export function observeUtilization(run: Run): Observer | undefined {
   const meterOf = (resource: Resource, name: string): BusyTime => {
     const byName = meters[resource];
     const { from, until } = config.workload;
-    if (!byName.has(name)) byName.set(name, new BusyTime(from + warmupNs, until, SATURATION_STEP_NS));
-    return byName.get(name)!;
+    return getOrAdd(byName, name, () => new BusyTime(from + warmupNs, until, SATURATION_STEP_NS));
   };
 
   let busiest: Utilization[] = [];

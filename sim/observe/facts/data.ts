@@ -6,6 +6,7 @@
  * `log.lags` has the stale reads by row, each with its age. `healthy` is a rerun without faults, if one was made, and
  * "usual" means that it happens there too.
  */
+import { maxOf } from "../../data/sum.ts";
 import type { UndoFigures } from "../../explain/copies.ts";
 import type { Share } from "../../explain/facts/data.ts";
 import type { Qualifier } from "../../explain/facts/state.ts";
@@ -104,7 +105,7 @@ function staleQualifier(
   return isDistinctive ? { type: "servedBy", names: [run.world.nameOf(server)] } : undefined;
 }
 
-const greatestAgeOf = ({ lags }: FateLog): number => [...lags.values()].reduce((most, { ns }) => Math.max(most, ns), 0);
+const greatestAgeOf = ({ lags }: FateLog): number => maxOf([...lags.values()], ({ ns }) => ns, 0);
 
 /**
  * The conditions during these stale reads. It omits them if a node that was down served every read: the reads only

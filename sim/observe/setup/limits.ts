@@ -9,6 +9,7 @@ import type { RunResult } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Run } from "../../run/run.ts";
 import type { Observer } from "../../run/observer.ts";
+import { errorMessage } from "../../text/errors.ts";
 
 export const observeLimits = ({ scenario }: Run): Observer | undefined =>
   scenario.protocol.limits && { remarks: (result) => limitsOf(result, scenario) };
@@ -36,7 +37,7 @@ function limitsOf(result: RunResult, { protocol, world, expect }: Scenario): Rem
     try {
       return limit(run);
     } catch (error) {
-      return `one of the \`limits\` of ${protocol.name} threw: ${error instanceof Error ? error.message : String(error)}`;
+      return `one of the \`limits\` of ${protocol.name} threw: ${errorMessage(error)}`;
     }
   });
   // The kind decides which runs report the remark:

@@ -1,4 +1,5 @@
 /** Rolling upgrades: how a later version of a protocol differs, and how it reads what the previous version saved. */
+import { mapValues } from "../../data/records.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 
 type Handlers = { readonly [name: string]: ((...args: any[]) => void) | undefined };
@@ -85,9 +86,7 @@ export function atVersion(protocol: AnyProtocol, version: number): AnyProtocol {
     ? withoutParts
     : {
         ...withoutParts,
-        parts: Object.fromEntries(
-          Object.entries(parts).map(([part, partProtocol]) => [part, atVersion(partProtocol, version)]),
-        ),
+        parts: mapValues(parts, (partProtocol) => atVersion(partProtocol, version)),
       };
 }
 

@@ -5,6 +5,7 @@
  * instances on nodes.
  */
 import type { AnyProtocol, Mutant, Role, Shape } from "../../protocol.ts";
+import { mapValues } from "../../data/records.ts";
 
 /** The defaults of a part that runs several times. A scenario overrides them in the part's options. */
 export interface Instances {
@@ -136,8 +137,4 @@ function expandTable<Item>(system: System, byPart: Table<Item>): Table<Item> {
     entries.push([instance, item as Item]);
   }
   return Object.fromEntries(entries);
-}
-
-function mapValues<Item>(items: Table<Item>, change: (item: Item) => Item): Table<Item> {
-  return Object.fromEntries(Object.entries(items).map(([name, item]) => [name, change(item)]));
 }

@@ -1,4 +1,5 @@
 /** How the fields of an extension join those of its base. Tables and lists add up, and any other field replaces. */
+import { filterEntries } from "../../data/records.ts";
 import type { AnyProtocol, Swarm } from "../../protocol.ts";
 
 export type Fields = { readonly [name: string]: any };
@@ -52,8 +53,7 @@ export type Guarantees = Pick<AnyProtocol, "promises" | "promisesWith">;
 export function mergedGuarantees(base: Guarantees, { promises, promisesWith }: Fields): Guarantees {
   const merged: Record<string, unknown> = { promises: base.promises, promisesWith: base.promisesWith };
   const dropped = Object.keys(promises ?? {}).filter((name) => !promises[name]);
-  const withoutDropped = (table: Fields = {}): Fields =>
-    Object.fromEntries(Object.entries(table).filter(([name]) => !dropped.includes(name)));
+  const withoutDropped = (table: Fields = {}): Fields => filterEntries(table, (name) => !dropped.includes(name));
 
   if (promises) merged["promises"] = withoutDropped({ ...base.promises, ...promises });
   if (promisesWith || (dropped.length > 0 && base.promisesWith)) {

@@ -6,6 +6,8 @@
 import { encode } from "../../data/codec.ts";
 import { applyDelta, type Delta } from "../../data/delta.ts";
 import { equal } from "../../data/equal.ts";
+import { getOrAdd } from "../../data/maps.ts";
+import { mapValues } from "../../data/records.ts";
 import { SortedMap } from "../../data/sorted-map.ts";
 import type { State } from "../../runtime/snapshot.ts";
 import { isMutableRecord } from "../../data/is-record.ts";
@@ -36,8 +38,7 @@ export class StateMirror {
 
   #pooled(entry: unknown): unknown {
     const text = encode(entry);
-    if (!this.#entries.has(text)) this.#entries.set(text, entry);
-    return this.#entries.get(text);
+    return getOrAdd(this.#entries, text, () => entry);
   }
 }
 
@@ -49,5 +50,5 @@ function reusing(old: unknown, fresh: unknown): unknown {
   }
   if (Array.isArray(old) && Array.isArray(fresh)) return fresh.map((item, index) => reusing(old[index], item));
   if (!isMutableRecord(old) || !isMutableRecord(fresh)) return fresh;
-  return Object.fromEntries(Object.entries(fresh).map(([key, value]) => [key, reusing(old[key], value)]));
+  return mapValues(fresh, (value, key) => reusing(old[key], value));
 }

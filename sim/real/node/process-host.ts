@@ -18,6 +18,7 @@ import { originAt, type Choices, type Host, type HostEffect, type Input } from "
 import type { RequestTimer } from "../../runtime/requests/requester.ts";
 import { HandlerFailure, Runtime } from "../../runtime/runtime.ts";
 import type { Topology } from "../../runtime/topology.ts";
+import { errorMessage } from "../../text/errors.ts";
 import { since, type Boot, type Command, type EventReport, type Report, type Setup } from "../wire.ts";
 import { WallTimers } from "./wall-timers.ts";
 import { WriteAheadLog } from "./write-ahead-log.ts";
@@ -84,7 +85,7 @@ export class ProcessHost implements Host, Device {
       if (this.#reports.length > 0) this.#publish(this.#reports);
     } catch (error) {
       this.isUp = false;
-      this.#publish([{ type: "fatal", message: error instanceof Error ? error.message : String(error) }]);
+      this.#publish([{ type: "fatal", message: errorMessage(error) }]);
     }
     this.#reports = [];
   }

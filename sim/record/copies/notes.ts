@@ -1,4 +1,5 @@
 /** What the replicas' states showed, as a result stores it. An operation's id is its `invoke` event. */
+import { bisect } from "../../data/bisect.ts";
 
 export type { ConflictRule } from "../../protocol/observation/copies.ts";
 
@@ -58,11 +59,5 @@ export const isInRanges = (ranges: IdRanges, id: number): boolean =>
 
 /** The position of the first item that passes a test which all later ones pass too, or the list's length. */
 export function firstWhere<Item>(list: readonly Item[], test: (item: Item) => boolean): number {
-  let low = 0;
-  for (let high = list.length; low < high;) {
-    const middle = (low + high) >>> 1;
-    if (test(list[middle]!)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return bisect(0, list.length, (at) => !test(list[at]!));
 }

@@ -10,6 +10,7 @@
  *
  * `CopyRecord` reports each write's progress (`invoke` to `acknowledge`), and each node's places (`read`).
  */
+import { getOrAdd } from "../../data/maps.ts";
 import { SortedMap } from "../../data/sorted-map.ts";
 import type { RegisterCopy } from "../../protocol/observation/copies.ts";
 import { findConflicts, type Conflicts, type WriteRoute } from "./register-conflicts.ts";
@@ -47,12 +48,7 @@ export class RegisterStore implements CopyStore<RegisterCopy> {
 
   /** Finds or adds a key's register. */
   register(key: string): Register {
-    let register = this.#registers.get(key);
-    if (register === undefined) {
-      register = new Register(key);
-      this.#registers.set(key, register);
-    }
-    return register;
+    return getOrAdd(this.#registers, key, () => new Register(key));
   }
 
   // The progress of a write.

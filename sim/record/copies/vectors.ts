@@ -10,6 +10,7 @@
  * - `VectorStore`: a node has one vector for all keys, as in a CRDT. The scope is the name of that vector's place.
  * - `SiblingStore`: each key has a vector, and keeps its concurrent values as siblings. The scope is the key.
  */
+import { addTo, getOrAdd, increment } from "../../data/maps.ts";
 import { SortedMap } from "../../data/sorted-map.ts";
 import type { SiblingCopy, UpdateDot, VectorCopy, VersionVector } from "../../protocol/observation/copies.ts";
 import { erasureOf, lastErased, type CopyStore, type Frontier, type GoneWrite, type StoreContext } from "./store.ts";
@@ -56,13 +57,8 @@ abstract class DotStore<Place> implements CopyStore<Place> {
 
   /** A replica's dots. It creates those up to the `nth` that do not exist yet. */
   protected dotsOf(scope: string, replica: string, nth: number): Dot[] {
-    if (!this.#dots.has(scope)) this.#dots.set(scope, new Map());
-    const byReplica = this.#dots.get(scope)!;
-    let dots = byReplica.get(replica);
-    if (dots === undefined) {
-      dots = [];
-      byReplica.set(replica, dots);
-    }
+    const byReplica = getOrAdd(this.#dots, scope, () => new Map());
+    const dots = getOrAdd(byReplica, replica, () => []);
 
     if (!Number.isInteger(nth) || nth > dots.length + MAX_JUMP) {
       throw new Error(`a version vector must count each replica's updates from 1, but has ${nth} for ${replica}`);
@@ -171,8 +167,7 @@ export class VectorStore extends DotStore<VectorCopy> {
   }
 
   acknowledge(write: Write): void {
-    if (!this.#acknowledged.has(write.key)) this.#acknowledged.set(write.key, []);
-    this.#acknowledged.get(write.key)!.push(write);
+    addTo(this.#acknowledged, write.key, write);
   }
 
   /** The first acknowledged update of a key that the node lacks now. */
@@ -253,7 +248,7 @@ function countByElement(writes: Iterable<Write>): Map<string, number> {
   const counts = new Map<string, number>();
   for (const write of writes) {
     const element = elementOf(write);
-    counts.set(element, (counts.get(element) ?? 0) + 1);
+    increment(counts, element);
   }
   return counts;
 }

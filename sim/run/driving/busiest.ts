@@ -1,6 +1,8 @@
 /**
  * Samples a run's recent messages and timers, so that the error for a run that never ends can say what it kept doing.
  */
+import { increment } from "../../data/maps.ts";
+import { sumBy } from "../../data/sum.ts";
 import { listOf } from "../../explain/index.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 
@@ -37,11 +39,11 @@ export class BusiestInputs {
     for (const { kind, name, node, peer } of this.#recent) {
       const text =
         kind === "timer" ? `${nameOf(node)}'s timer ${name}` : `${name} from ${nameOf(peer)} to ${nameOf(node)}`;
-      counts.set(text, (counts.get(text) ?? 0) + 1);
+      increment(counts, text);
     }
     const busiest = [...counts].sort(([, a], [, b]) => b - a).slice(0, MAX_NAMED);
     // They stand out only if they are more than half of the samples.
-    if (2 * busiest.reduce((sum, [, count]) => sum + count, 0) <= this.#recent.length) return "";
+    if (2 * sumBy(busiest, ([, count]) => count) <= this.#recent.length) return "";
     return `; its last inputs were mostly ${listOf(busiest.map(([text]) => text).sort())}`;
   }
 }

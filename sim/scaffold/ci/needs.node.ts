@@ -8,7 +8,7 @@ import { dirname, join, posix, relative, sep } from "node:path";
 import { parse } from "yaml";
 import { protocols } from "../../../protocols/index.ts";
 import { isFile, isFolder, readSource } from "../../services/compose/files.ts";
-import { fieldsOf, isMap, listOf, textOf, type Fields } from "../../services/compose/values.ts";
+import { fieldsOf, listOf, textOf, type Fields } from "../../services/compose/values.ts";
 import { findIn } from "../../guests/programs/search-path.ts";
 import { KEPT_FOLDER } from "../../platform/folders.ts";
 import { compileCommand, GO_PROGRAM } from "../../services/compose/import/go-suite.node.ts";
@@ -18,6 +18,7 @@ import { namesIn } from "../../services/compose/import/project-files.node.ts";
 import { SKIPPED, suitesIn } from "../../services/compose/import/suites.node.ts";
 import { isPythonProgram, pythonOf, type Python } from "./python.node.ts";
 import { VERSIONS } from "../../scenario/versions/defaults.ts";
+import { isRecord } from "../../data/is-record.ts";
 
 export interface Needs {
   /** Paths from the project's folder. */
@@ -91,7 +92,7 @@ function commandsOf({ services, test, compose }: Fields): unknown[] {
   // A test that is based on a service has that service's image, if it has one.
   const base = textOf(fieldsOf(test)["service"]);
   const inheritsImage = base !== undefined && (compose !== undefined || hasImage(fieldsOf(fieldsOf(services)[base])));
-  const runsOnMachine = isMap(test) && !hasImage(test) && !inheritsImage;
+  const runsOnMachine = isRecord(test) && !hasImage(test) && !inheritsImage;
   if (runsOnMachine) commands.push(test["setup"], test["client"], test["check"]);
   return commands.filter((command) => command !== undefined);
 }

@@ -2,6 +2,7 @@
  * Rejects a scenario that is too large to simulate, before its run begins. The usual cause is a wrong unit, such as
  * `every: 1us` for `every: 1s`. The limits are on operations, faults, nodes under a pairwise fault, and clock shifts.
  */
+import { sum } from "../../data/sum.ts";
 import { formatCount } from "../../text/units.ts";
 import { kindsWhere } from "../../faults/kinds.ts";
 import type { RateStage } from "../../world/config.ts";
@@ -120,7 +121,7 @@ function operationCount(rate: number | readonly RateStage[], timeNs: number): nu
 
 function checkFaultCount({ faults = [] }: ScenarioFile, duration: number, reader: Reader): void {
   const counts = faults.map((fault) => (fault === undefined ? 0 : occurrences(fault.common, duration)));
-  const total = counts.reduce((sum, count) => sum + count, 0);
+  const total = sum(counts);
   if (total <= MAX_FAULTS) return;
 
   const mostFrequent = counts.indexOf(Math.max(...counts));

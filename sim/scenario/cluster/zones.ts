@@ -3,6 +3,7 @@
  * with whose name its own begins, up to a hyphen: eu-a in eu.
  */
 import { isMap, isScalar } from "yaml";
+import { sumBy } from "../../data/sum.ts";
 import { misspelt } from "../reading/diagnostics.ts";
 import { quote } from "../values/quantities.ts";
 import { regionName } from "../regions/layout.ts";
@@ -26,7 +27,7 @@ export function readNodesByZone(shape: ShapeOf<"nodes">, spot: Spot, reader: Rea
   const before = reader.diagnostics.length;
   const zones = readZones(spot, reader, shape.max, "");
   if (zones.length === 0 && reader.diagnostics.length === before) return reader.report(spot, "a cluster needs at least one node");
-  const total = zones.reduce((sum, { count }) => sum + count, 0);
+  const total = sumBy(zones, ({ count }) => count);
   if (total > shape.max) return reader.report(spot, `the cluster has ${total} nodes; the limit is ${shape.max}`);
 
   const names: string[] = [];

@@ -10,6 +10,7 @@
  */
 import { NS_PER_MS } from "../../kernel/time.ts";
 import type { AnyProtocol, Guarantee, Guarantees, GuaranteeSetup, RecordedRun, Shape } from "../../protocol.ts";
+import { errorMessage } from "../../text/errors.ts";
 import { defaultOf } from "../reading/collections.ts";
 import { ScenarioDocument } from "../reading/document.ts";
 import { checkExpect, expectations } from "../outcome/expect.ts";
@@ -38,7 +39,7 @@ export function callDeclaration<Answer>({ name }: AnyProtocol, field: string, ca
   try {
     return call();
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = errorMessage(error);
     throw inputError(`the protocol ${name}`, `\`${field}\` threw: ${message}`, advice || undefined);
   }
 }

@@ -1,5 +1,6 @@
 /** `experiment.place` as a varied setting, whose values are the sets of regions. */
 import { isMap, isScalar, isSeq, Pair, Scalar, YAMLMap, type Node } from "yaml";
+import { sumBy } from "../../data/sum.ts";
 import { MOST_CELLS } from "../format/experiment.ts";
 import type { ScenarioDocument, Source } from "../reading/document.ts";
 import type { VariedPath } from "./vary.ts";
@@ -40,7 +41,7 @@ export function placements(document: ScenarioDocument, place: Node, source: Sour
     .map(({ value }) => Number(value))
     .filter((size) => Number.isInteger(size) && size > 0 && size <= among.length);
   if (sizes.length === 0 || among.length > MOST_CANDIDATES) return [];
-  const total = sizes.reduce((sum, size) => sum + subsetCount(among.length, size), 0);
+  const total = sumBy(sizes, (size) => subsetCount(among.length, size));
   const sets = total > MOST_CELLS ? [among.slice(0, sizes[0])] : sizes.flatMap((size) => subsets(among, size));
 
   // The keys are the scalars of `among`, so an error in a region points there.

@@ -1,4 +1,5 @@
 /** `explore`: the bounds of an exhaustive search. `schedule`: the explicit order of a run's steps. */
+import { mapValues } from "../../data/records.ts";
 import type { FileShape } from "../reading/shape.ts";
 
 /** The largest value of a bound. */
@@ -19,7 +20,7 @@ export const explore: FileShape = {
   type: "fields",
   summary: "The bounds for `splitbrain explore`. Other commands ignore them.",
   fields: {
-    ...Object.fromEntries(Object.entries(boundSummaries).map(([name, summary]) => [name, bound(summary)])),
+    ...mapValues(boundSummaries, (summary) => bound(summary)),
     clients: bound("How many clients there are. Each has one operation in progress at a time. Default: 2.", 1),
     keys: bound("How many keys the operations use. Default: 1.", 1),
     down: bound("With `--stuck`: how many nodes may crash and stay down. Default: 1."),

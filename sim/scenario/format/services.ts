@@ -1,4 +1,5 @@
 /** `services`, `test` and `folder`: a deployment of unchanged programs, in place of a protocol. */
+import { mapValues } from "../../data/records.ts";
 import type { FieldsShape, FileShape } from "../reading/shape.ts";
 import { serviceKinds } from "../services/kinds.ts";
 import { composeShape } from "./compose.ts";
@@ -28,7 +29,7 @@ const service: FieldsShape = {
     working_dir: "workdir",
   },
   fields: {
-    ...Object.fromEntries(Object.entries(serviceKinds).map(([key, { shape }]) => [key, shape])),
+    ...mapValues(serviceKinds, ({ shape }) => shape),
     ...imageFields,
     count: {
       type: "integer",

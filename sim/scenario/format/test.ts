@@ -1,4 +1,5 @@
 /** `test`: a module in JavaScript, commands, or request templates. */
+import { filterEntries } from "../../data/records.ts";
 import type { FieldsShape, FileShape } from "../reading/shape.ts";
 import { containerFields, imageFields } from "./container.ts";
 
@@ -91,7 +92,7 @@ export const test: FileShape = {
         summary: "The program that gets each command as its arguments. `[]` drops that of `service`.",
       },
       ...imageFields,
-      ...Object.fromEntries(Object.entries(containerFields).filter(([key]) => CONTAINER_KEYS.includes(key))),
+      ...filterEntries(containerFields, (key) => CONTAINER_KEYS.includes(key)),
       overlap: {
         type: "boolean",
         summary: "Whether a client may run several calls at once. Default: only with `workload.rate`.",

@@ -4,6 +4,7 @@
  * built-in *periods* relative to its faults (`PERIODS`). `reads` and `writes` select by kind, alone or
  * within another slice: `during.reads`.
  */
+import { addTo } from "../../data/maps.ts";
 import { PERIODS, splitPeriod } from "../../metrics/periods.ts";
 import { isSliceable, OPERATION_KINDS, splitKind, splitSlice, type Slice } from "../../metrics/slices.ts";
 import { regionOf } from "../../kernel/region.ts";
@@ -37,8 +38,7 @@ export function slicesOf({ slices = {} }: ScenarioFile, places: Places, clientCo
   for (const client of endpoints) {
     const region = regionOf(places.zones[client]!, places.regions?.names);
     if (region === "") continue;
-    if (!byRegion.has(region)) byRegion.set(region, []);
-    byRegion.get(region)!.push(client);
+    addTo(byRegion, region, client);
   }
   const regions = Array.from(byRegion, ([region, clients]) => ({ name: region, region, clients }));
 

@@ -7,6 +7,8 @@
  * A hunt probes the protocol with scenarios that lack the key, so it generates the same runs with and without them.
  */
 import { isSeq } from "yaml";
+import { getOrAdd } from "../../data/maps.ts";
+import { mapValues } from "../../data/records.ts";
 import type { AnyProtocol, Invariant } from "../../protocol.ts";
 import { asAdded, recordOf } from "../../protocol/invariants/check-record.ts";
 import { thrownInWords } from "../../runtime/thrown.ts";
@@ -40,8 +42,7 @@ export function attachInvariants(
 ): Registry {
   if (invariants === undefined) return protocols;
 
-  const known = attachedCache.get(invariants) ?? new WeakMap();
-  attachedCache.set(invariants, known);
+  const known = getOrAdd(attachedCache, invariants, () => new WeakMap());
   for (const protocol of Object.values(protocols)) {
     if (!known.has(protocol)) {
       known.set(protocol, {
@@ -52,7 +53,7 @@ export function attachInvariants(
     }
   }
 
-  return Object.fromEntries(Object.entries(protocols).map(([name, protocol]) => [name, known.get(protocol)!]));
+  return mapValues(protocols, (protocol) => known.get(protocol)!);
 }
 
 /**

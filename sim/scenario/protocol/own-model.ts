@@ -1,5 +1,6 @@
 /** Custom models, which a scenario names by path, or a protocol declares itself. */
 import { anyModelOf, defineModel, type Model, type ModelDefinition } from "../../check/index.ts";
+import { mapValues } from "../../data/records.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 
 export function isOwnModel(value: unknown): value is Model {
@@ -16,7 +17,7 @@ export function withModel(
   model: Model | undefined,
 ): { readonly [name: string]: AnyProtocol } {
   if (model === undefined) return protocols;
-  return Object.fromEntries(Object.entries(protocols).map(([name, protocol]) => [name, { ...protocol, model }]));
+  return mapValues(protocols, (protocol) => ({ ...protocol, model }));
 }
 
 /** The name and access pattern of a bundled or custom model. */

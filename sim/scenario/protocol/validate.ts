@@ -10,6 +10,7 @@ import { us } from "../../kernel/time.ts";
 import type { AnyProtocol, Cluster, ClusterNode, OptionProblem, Setup, Shape } from "../../protocol.ts";
 import { admitsNewcomer, declaredName, optionsOfPart, placePart } from "../../protocol/parts/instances.ts";
 import { regionOf } from "../../kernel/region.ts";
+import { errorMessage } from "../../text/errors.ts";
 import { regionsConfig } from "../regions/config.ts";
 import type { WorldConfig } from "../../world/config.ts";
 import type { ScenarioFile } from "../file.ts";
@@ -175,7 +176,7 @@ function callHook(protocol: AnyProtocol, options: Options, cluster: Cluster, set
     const problems: unknown = protocol.validate(options, cluster, setup);
     return Array.isArray(problems) && problems.every(isProblem) ? problems : hookError("returned an invalid value");
   } catch (error) {
-    return hookError(`threw: ${error instanceof Error ? error.message : String(error)}`);
+    return hookError(`threw: ${errorMessage(error)}`);
   }
 }
 

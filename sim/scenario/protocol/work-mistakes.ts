@@ -3,6 +3,7 @@
  * and complete an item. Only the first problem of each kind is reported. `BAD_OUTCOMES` are the fields for the other
  * ways in which an item can end. Each maps event names to the words that reports use for them.
  */
+import { isRecord } from "../../data/is-record.ts";
 import { BAD_OUTCOMES, WORK_METRIC, workMetric } from "../../metrics/work/balance.ts";
 import type { AnyProtocol, Work } from "../../protocol.ts";
 import { didYouMean } from "../reading/diagnostics.ts";
@@ -31,10 +32,7 @@ function kindErrors({ work = {}, events = {} }: AnyProtocol): PartMistake[] {
 }
 
 const isTextTable = (value: unknown): boolean =>
-  typeof value === "object" &&
-  value !== null &&
-  !Array.isArray(value) &&
-  Object.values(value).every((text) => typeof text === "string");
+  isRecord(value) && Object.values(value).every((text) => typeof text === "string");
 
 /** The first problem, as the rest of a sentence that starts with "the work `name`". */
 function fieldProblem(name: string, work: Work): string | undefined {

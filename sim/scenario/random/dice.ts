@@ -1,4 +1,5 @@
 /** Draws of a random schedule, as texts that a person would write in a scenario. */
+import { sumBy } from "../../data/sum.ts";
 import type { Stream } from "../../kernel/stream.ts";
 import { ms } from "../../kernel/time.ts";
 import { formatDuration } from "../values/quantities.ts";
@@ -31,7 +32,7 @@ export class Dice {
 
   /** One of them by its weight. */
   weigh<Item>(list: readonly { readonly item: Item; readonly weight: number }[]): Item {
-    let left = this.#stream.next() * list.reduce((sum, { weight }) => sum + weight, 0);
+    let left = this.#stream.next() * sumBy(list, ({ weight }) => weight);
     const found = list.find(({ weight }) => (left -= weight) < 0);
     return (found ?? (list.at(-1) as (typeof list)[number])).item;
   }

@@ -1,4 +1,5 @@
 /** The `random` items of a file, and what they are drawn for. */
+import { mapValues } from "../../data/records.ts";
 import type { AnyProtocol, Shape } from "../../protocol.ts";
 import { placePart } from "../../protocol/parts/instances.ts";
 import { recoveryOf, saysRecovery } from "../../protocol/parts.ts";
@@ -67,7 +68,7 @@ function optionalEventsOf({ optionalEvents = [], parts = {} }: AnyProtocol): str
 
 /** What operators may ask of a protocol, with the shape of what each command takes. */
 export function commandsOf({ commands = {} }: AnyProtocol): { [command: string]: Shape } {
-  return Object.fromEntries(Object.entries(commands).map(([name, declared]) => [name, shapeOfCommand(declared)]));
+  return mapValues(commands, (declared) => shapeOfCommand(declared));
 }
 
 /** Who runs each part: all nodes, or those whose role names it. Such nodes are called after their role, `controller-1`. */

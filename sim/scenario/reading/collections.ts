@@ -1,5 +1,6 @@
 /** Readers of maps: known keys, required ones, those that exclude each other; and the items of `faults`. */
 import { isMap, isScalar, isSeq, Scalar } from "yaml";
+import { filterEntries } from "../../data/records.ts";
 import { keyForSetting } from "../protocol/aliases.ts";
 import { normalized } from "../../text/normalized.ts";
 import { closest, oneOf, suggesting } from "./diagnostics.ts";
@@ -302,7 +303,7 @@ function fieldsOfFault(shape: ShapeOf<"fault">, kind: string): FieldsShape {
   if (known !== undefined) return known;
   const definition = shape.kinds[kind] as (typeof shape.kinds)[string];
   const { company, beside = {} } = definition;
-  const common = company === undefined ? shape.common : Object.fromEntries(Object.entries(shape.common).filter(([name]) => company.includes(name)));
+  const common = company === undefined ? shape.common : filterEntries(shape.common, (name) => company.includes(name));
   const fields: FieldsShape = {
     type: "fields",
     fields: { ...common, [kind]: definition.params as FileShape, ...(beside as FieldsShape["fields"]) },

@@ -1,4 +1,5 @@
 /** A mistake in what a user wrote, in the shape of a compiler's message. */
+import { addTo } from "../../data/maps.ts";
 import width from "../../text/width.ts";
 import { withoutControls } from "../../text/controls.ts";
 
@@ -102,8 +103,7 @@ function withoutRepeats(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const kinds = new Map<unknown, Diagnostic[]>();
   for (const one of diagnostics) {
     const kind = one.hint === undefined ? one : JSON.stringify([one.file, one.message, one.hint]);
-    if (!kinds.has(kind)) kinds.set(kind, []);
-    kinds.get(kind)!.push(one);
+    addTo(kinds, kind, one);
   }
   return [...kinds.values()].map(([first, ...others]) =>
     others.length === 0 ? first! : { ...first!, hint: `${first!.hint}\n   = ${alsoOn(others)}` });
@@ -113,8 +113,7 @@ function withoutRepeats(diagnostics: readonly Diagnostic[]): Diagnostic[] {
 function formatLeft(left: readonly Diagnostic[], paint: Paint): string[] {
   const byFile = new Map<string, Diagnostic[]>();
   for (const one of left) {
-    if (!byFile.has(one.file)) byFile.set(one.file, []);
-    byFile.get(one.file)!.push(one);
+    addTo(byFile, one.file, one);
   }
   const lines = [...byFile].map(([file, [first, ...others]]) => {
     const more = others.length === 0 ? "" : `, and ${others.length} more ${others.length === 1 ? "error" : "errors"}`;

@@ -13,6 +13,7 @@ import { openBefore } from "./unclosed.ts";
 import { expandShortForms } from "./short-forms.ts";
 import { withoutSecrets } from "./secrets.ts";
 import { bracketDeeperThan } from "./brackets.ts";
+import { bisect } from "../../data/bisect.ts";
 
 /** A text that nodes came from: the file, or an override, whose value begins at an offset. */
 export class Source {
@@ -46,13 +47,7 @@ export class Source {
   /** The line of a position, from 1. */
   lineAt(position: number): number {
     const starts = (this.#lineStarts ??= lineStartsOf(this.text));
-    let [low, high] = [0, starts.length];
-    while (high - low > 1) {
-      const middle = (low + high) >> 1;
-      if (starts[middle]! <= position) low = middle;
-      else high = middle;
-    }
-    return low + 1;
+    return bisect(1, starts.length, (line) => starts[line]! <= position);
   }
 }
 

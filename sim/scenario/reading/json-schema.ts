@@ -1,4 +1,5 @@
 /** The JSON Schema of the scenario file, from the same description as its validator, for editors. Draft-07, which they all read. */
+import { mapValues } from "../../data/records.ts";
 import { VERSIONS } from "../versions/defaults.ts";
 import { DECLARED_METRIC, declaredInfos, metrics, metricsFor, PART_METRIC } from "../../metrics/index.ts";
 import { latencyMetrics } from "../../metrics/latency.ts";
@@ -233,7 +234,7 @@ function patternsOf({ pattern, shape, more = {} }: NonNullable<FieldsShape["othe
 }
 
 function properties(shapes: { readonly [name: string]: FileShape }): Schema {
-  return Object.fromEntries(Object.entries(shapes).map(([key, shape]) => [key, schemaOf(shape)]));
+  return mapValues(shapes, (shape) => schemaOf(shape));
 }
 
 /** One time each, but for the kinds that have times of their own, beside which some keys are wrong. */
@@ -296,7 +297,7 @@ function fault({ common, kinds }: ShapeOf<"fault">): Schema {
   const needs = (of: readonly string[]): Schema => ({ anyOf: of.map((kind) => ({ required: [kind] })) });
   return {
     type: "object",
-    properties: { ...properties(common), ...params, ...Object.fromEntries(Object.entries(beside).map(([key, { schema }]) => [key, schema])) },
+    properties: { ...properties(common), ...params, ...mapValues(beside, ({ schema }) => schema) },
     allOf: timesOf(kinds, Object.keys(common)),
     dependencies: {
       between: needs(["every", "when", ...names.filter((kind) => kinds[kind]?.company?.includes("between"))]),

@@ -2,6 +2,7 @@
  * Suggests the kinds of fault that an unknown name may mean. Each kind has phrases that users may call it, and a name
  * is compared with those word by word.
  */
+import { mapValues } from "../../data/records.ts";
 import { wordsForFault } from "../../faults/words.ts";
 import { closest, oneOf } from "./diagnostics.ts";
 import { parse } from "yaml";
@@ -121,7 +122,7 @@ export function rewrittenFault(
   };
   const params =
     definition.params.type === "fields"
-      ? Object.fromEntries(Object.entries(example[kind]).map(([key, sample]) => [key, valueFor(key, sample)]))
+      ? mapValues(example[kind], (sample, key) => valueFor(key, sample))
       : valueFor(kind, example[kind]);
   const losesDisk = kind === "crash" && /wipe|amnesia|(disk|data)loss/i.test(name);
   return withTimes({ ...example, [kind]: params, ...(losesDisk && { lose: "disk" }) });

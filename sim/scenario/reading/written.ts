@@ -1,4 +1,6 @@
 /** Turns a parsed value back into what a scenario file would contain. */
+import { isRecord } from "../../data/is-record.ts";
+import { mapValues } from "../../data/records.ts";
 import type { Distribution } from "../../kernel/distribution.ts";
 import { formatDistribution } from "../values/distributions.ts";
 import { formatDriftRange, formatDuration, formatDurationRange, formatRatio } from "../values/quantities.ts";
@@ -36,12 +38,12 @@ export function writtenValue(shape: FileShape, value: unknown): unknown {
 
 /** A distribution is written as a scalar but held as a record. */
 function isHeldAsMap(scalar: FileShape, value: unknown): boolean {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return false;
+  if (!isRecord(value)) return false;
   return scalar.type !== "distribution" || typeof (value as { readonly type?: unknown }).type !== "string";
 }
 
 function writtenEntries(record: object, shapeOf: (key: string) => FileShape): object {
-  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, writtenValue(shapeOf(key), value)]));
+  return mapValues(record, (value, key) => writtenValue(shapeOf(key), value));
 }
 
 /** The same on one line, as `--set` takes it: `20ms`, `{ us: 2, eu: 3 }`. */

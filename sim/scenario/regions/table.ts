@@ -1,4 +1,5 @@
 /** Round-trip times between regions. */
+import { getOrAdd } from "../../data/maps.ts";
 import { CLOUDS, type Cloud } from "./clouds.ts";
 
 const NS_PER_MS = 1e6;
@@ -12,8 +13,7 @@ export class RoundTrips {
   }
 
   #add(region: string): Map<string, number> {
-    if (!this.#times.has(region)) this.#times.set(region, new Map());
-    return this.#times.get(region)!;
+    return getOrAdd(this.#times, region, () => new Map());
   }
 
   set(from: string, to: string, ns: number): void {

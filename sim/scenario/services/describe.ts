@@ -6,6 +6,7 @@
  * *account* of its events instead. A *stall* is a period in which requests hang or keep failing, and has a story too.
  * The constants that hold a phrase, such as `DOWN`, are the titles of sections.
  */
+import { addTo } from "../../data/maps.ts";
 import { withoutLogStamps } from "../../explain/free-text.ts";
 import { accountLines } from "../../explain/cluster/words.ts";
 import { storyCode, storyLines } from "../../explain/data/report.ts";
@@ -105,7 +106,7 @@ export function exitLines({ exits }: ServicesResult): string[] {
   const groups = new Map<string, ProcessExitResult[]>();
   for (const exit of exits) {
     const key = `${exit.node}\n${withoutLogStamps(exit.message)}\n${exit.stack}`;
-    groups.set(key, [...(groups.get(key) ?? []), exit]);
+    addTo(groups, key, exit);
   }
 
   const lines = [...groups.values()].slice(0, MAX_EXITS).flatMap((group) => {

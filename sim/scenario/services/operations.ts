@@ -9,6 +9,7 @@
  */
 import { isMap, isScalar, type YAMLMap } from "yaml";
 import { models, transactionModels, type Model } from "../../check/index.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { programOf } from "../../runtime/program.ts";
@@ -65,8 +66,7 @@ export function withTestInterface(given: AnyProtocol, document: ScenarioDocument
   else if (test !== undefined) testInterface = loader?.interfaceOf(folder, test, needsCluster(document));
   if (testInterface === undefined) return protocol;
 
-  const adaptedByInterface = adaptedCache.get(protocol) ?? new Map<TestInterface, AnyProtocol>();
-  adaptedCache.set(protocol, adaptedByInterface);
+  const adaptedByInterface = getOrAdd(adaptedCache, protocol, () => new Map<TestInterface, AnyProtocol>());
   if (!adaptedByInterface.has(testInterface)) {
     const hasCasTemplate = isMap(fields) && testInterface.operations?.includes("cas") === true;
     const parts = { ...operationParts(protocol, testInterface), ...(hasCasTemplate && { refusals: CAS_REFUSALS }) };
@@ -107,8 +107,7 @@ const recordingCache = new WeakMap<AnyProtocol, Map<string, AnyProtocol>>();
 function withRecordedOperations(protocol: AnyProtocol, name: string | undefined): AnyProtocol {
   if (loaderOf(protocol) === undefined) return protocol;
 
-  const adaptedByModel = recordingCache.get(protocol) ?? new Map<string, AnyProtocol>();
-  recordingCache.set(protocol, adaptedByModel);
+  const adaptedByModel = getOrAdd(recordingCache, protocol, () => new Map<string, AnyProtocol>());
   const key = isModel(name) ? (name as string) : "kv";
 
   // If the scenario has a custom model, it is already on the protocol.

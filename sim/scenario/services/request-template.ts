@@ -6,6 +6,7 @@
  * - a line over TCP: `tcp://{node}:7000 GET {key}`
  * - anything else, which is a command: `kvctl --host {node} get {key}`
  */
+import { mapValues } from "../../data/records.ts";
 import { closest } from "../reading/diagnostics.ts";
 import { isPort } from "./ports.ts";
 
@@ -57,7 +58,7 @@ export function filledRequest(request: StoreRequest, values: Placeholders): Stor
   if (request.type === "command") return { ...request, command: fill(request.command) };
   if (request.type === "tcp") return { ...request, address: fill(request.address), line: fill(request.line) };
 
-  const headers = Object.fromEntries(Object.entries(request.headers).map(([name, value]) => [name, fill(value)]));
+  const headers = mapValues(request.headers, (value) => fill(value));
   const url = fillIn(request.url, values, encodeURIComponent);
   return { ...request, url, headers, ...(request.body !== undefined && { body: fill(request.body) }) };
 }

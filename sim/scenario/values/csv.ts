@@ -2,6 +2,7 @@
  * Reads tables as programs and spreadsheets save them: cells separated by commas, semicolons or tabs, with quotes,
  * comments, title rows and empty rows. It also writes cells so that no spreadsheet takes them for formulas.
  */
+import { increment } from "../../data/maps.ts";
 
 export interface Cell {
   /** The cell's text, without quotes and surrounding space. */
@@ -53,7 +54,7 @@ function separatorOf(text: string): Separator {
     const widths = new Map<number, number>();
     let left = HEAD;
     for (const { cells, comment } of new Rows(text, separator, 0)) {
-      if (comment === undefined && cells.length > 1) widths.set(cells.length, (widths.get(cells.length) ?? 0) + 1);
+      if (comment === undefined && cells.length > 1) increment(widths, cells.length);
       if (--left === 0) break;
     }
     const alike = Math.max(0, ...widths.values());

@@ -1,4 +1,5 @@
 /** Distributions of durations, or of sizes, from text and back: `lognormal(1ms 8ms)`, `mix(90% … 10% …)`. */
+import { sumBy } from "../../data/sum.ts";
 import type { Distribution } from "../../kernel/distribution.ts";
 import { closest, misspelt, suggesting } from "../reading/diagnostics.ts";
 import type { Piece } from "./quantities.ts";
@@ -171,7 +172,7 @@ function readMix(args: readonly Piece[], whole: Piece, measure: Measure): Distri
     parts.push({ weight: parseRatio(args[pair] as Piece), of: parseDistribution(args[pair + 1] as Piece, measure) });
   }
   // Shares are decimals, so that 70% + 20% + 10% may miss 1 by a rounding of binary fractions.
-  const total = parts.reduce((sum, { weight }) => sum + weight, 0);
+  const total = sumBy(parts, ({ weight }) => weight);
   if (Math.abs(total - 1) > 1e-9) failAt(whole, `the percentages of a mix must add up to 100%, found ${formatRatio(Number(total.toFixed(9)))}`);
   return { type: "mix", parts };
 }

@@ -2,6 +2,7 @@
  * The error for a step of `workload.script` that is written in another tool's style. Its hint shows the corrected
  * step. For example, `{ time: 1s, op: put, key: x }` becomes `{ at: 1s, client: c1, write: x }`.
  */
+import { filterEntries } from "../../data/records.ts";
 import { isReadOnly } from "../../metrics/operations.ts";
 import { oneOf } from "../reading/diagnostics.ts";
 import type { Misfit } from "../reading/shape.ts";
@@ -59,7 +60,7 @@ function correctedStep(step: WrittenStep, operation: string, key: unknown): stri
     value: isCas ? [expected, writtenValue ?? 1] : plainValue,
     returns: firstOf(step, "returns", ...(isReadOnly(operation) ? ["expect", "expected", "result"] : [])),
   };
-  return flowText(Object.fromEntries(Object.entries(fields).filter(([, field]) => field !== undefined)));
+  return flowText(filterEntries(fields, (_, field) => field !== undefined));
 }
 
 /**

@@ -10,7 +10,9 @@ import { isRemote } from "./long-form.ts";
 import { envFilesOf, environmentOf, resolved, type Project, type Service } from "./project.ts";
 import { fileWith, storageOf } from "./storage.ts";
 import { findingsOfKeys, refusal, warning, type Finding } from "./support.ts";
-import { fieldsOf, isMap, isTrue, mapValues, textOf, type Fields } from "./values.ts";
+import { fieldsOf, isTrue, textOf, type Fields } from "./values.ts";
+import { mapValues } from "../../data/records.ts";
+import { isRecord } from "../../data/is-record.ts";
 
 export interface Translated {
   /** The caller omits the keys whose value is undefined or empty. */
@@ -63,7 +65,7 @@ export function containerOf(service: Service, project: Project, relative: Relati
  * Some projects write a huge number for no limit, which becomes -1.
  */
 function limitOf(value: unknown): unknown {
-  if (isMap(value)) return mapValues(value, limitOf);
+  if (isRecord(value)) return mapValues(value, limitOf);
   return Number(value) > Number.MAX_SAFE_INTEGER ? -1 : Number(value);
 }
 

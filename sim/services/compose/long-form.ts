@@ -7,8 +7,10 @@
 import { splitWords } from "../../configuration/formats/words.ts";
 import { builtin } from "../../platform/machine.ts";
 import { hostPath } from "./files.ts";
-import { commandOf, fieldsOf, isFalse, isMap, isTrue, listOf, mapValues, pairsOf, textOf } from "./values.ts";
+import { commandOf, fieldsOf, isFalse, isTrue, listOf, pairsOf, textOf } from "./values.ts";
 import type { Fields } from "./values.ts";
+import { mapValues } from "../../data/records.ts";
+import { isRecord } from "../../data/is-record.ts";
 
 export interface Volume {
   /** Only `bind`, `volume` and `tmpfs` can be simulated. */
@@ -38,7 +40,7 @@ export const isRemote = (context: string): boolean => /^([a-z][\w+.-]*:\/\/|git@
 
 /** Converts a list of names to a map with null values. A map is returned unchanged. */
 const asMapByName = (value: unknown): Fields =>
-  isMap(value) ? value : Object.fromEntries(listOf(value).map((name) => [String(name), null]));
+  isRecord(value) ? value : Object.fromEntries(listOf(value).map((name) => [String(name), null]));
 
 /** Splits a command into words. A line that cannot be split is kept, so that the scenario reader reports it. */
 function wordsOrText(value: unknown): unknown {
@@ -70,7 +72,7 @@ export const longForm = (service: Fields, folder: string): Fields =>
   mapValues(service, (value, key) => (Object.hasOwn(expanders, key) ? expanders[key]?.(value, folder) : value));
 
 function buildOf(value: unknown, folder: string): Fields {
-  const build = isMap(value) ? value : { context: value };
+  const build = isRecord(value) ? value : { context: value };
   const context = textOf(build["context"]);
   return {
     ...build,
@@ -87,7 +89,7 @@ function envFileOf(value: unknown, folder: string): EnvFile {
 const absoluteInContainer = (path: string): string => builtin("path").posix.resolve("/", path);
 
 function volumeOf(value: unknown, folder: string): Volume {
-  if (isMap(value)) {
+  if (isRecord(value)) {
     const [type = "volume", source, target = ""] = [value["type"], value["source"], value["target"]].map(textOf);
     return {
       type,

@@ -1,5 +1,6 @@
 /** Merges a Compose file into an earlier one, or a service into the one that it extends. Both are in long form. */
-import { fieldsOf, isMap, type Fields } from "./values.ts";
+import { fieldsOf, type Fields } from "./values.ts";
+import { isRecord } from "../../data/is-record.ts";
 
 /** A later list replaces these. Other lists are appended. */
 const REPLACED = new Set(["command", "entrypoint", "test"]);
@@ -12,7 +13,7 @@ export function merged(base: Fields, later: Fields, parent = ""): Fields {
     const old = result.get(key);
     // Null keeps the earlier value, except for a command or a variable.
     const acceptsNull = REPLACED.has(key) || parent === "environment" || parent === "args";
-    if (isMap(old) && isMap(value)) result.set(key, merged(old, value, key));
+    if (isRecord(old) && isRecord(value)) result.set(key, merged(old, value, key));
     else if (Array.isArray(old) && Array.isArray(value) && !REPLACED.has(key)) {
       result.set(key, unique([...old, ...value], key));
     } else if (value !== null || old === undefined || acceptsNull) result.set(key, value);
@@ -33,7 +34,7 @@ export function without(data: Fields, paths: readonly (readonly string[])[]): Fi
     Object.entries(data).flatMap(([key, value]) => {
       const below = paths.filter(([first]) => first === key).map((path) => path.slice(1));
       if (below.some((path) => path.length === 0)) return [];
-      return [[key, isMap(value) && below.length > 0 ? without(value, below) : value]];
+      return [[key, isRecord(value) && below.length > 0 ? without(value, below) : value]];
     }),
   );
 }

@@ -9,7 +9,9 @@ import { parseDotEnv } from "./dotenv.ts";
 import { errorAt, hostPath, isFile, readSource, type Place } from "./files.ts";
 import { longForm } from "./long-form.ts";
 import { merged, without } from "./merge.ts";
-import { fieldsOf, isMap, listOf, mapValues, textOf, type Fields, type Variables } from "./values.ts";
+import { fieldsOf, listOf, textOf, type Fields, type Variables } from "./values.ts";
+import { mapValues } from "../../data/records.ts";
+import { isRecord } from "../../data/is-record.ts";
 
 /** Where a file's relative paths start, and the values of its variables. */
 export interface Scope {
@@ -101,7 +103,11 @@ export class ModelLoader {
       listOf(value).map((name) => requireFile(hostPath(outer.folder, String(name)), place));
     let model: Fields = {};
     for (const item of listOf(data["include"])) {
-      const { path, project_directory: folderName, env_file: envFiles } = isMap(item) ? item : fieldsOf({ path: item });
+      const {
+        path,
+        project_directory: folderName,
+        env_file: envFiles,
+      } = isRecord(item) ? item : fieldsOf({ path: item });
       const paths = pathsOf(path);
       if (paths[0] === undefined) throw errorAt(place, "an item of `include` needs a `path`");
       const isCycle = paths.some((file) => including.includes(file));

@@ -1,6 +1,7 @@
 /** A Compose service's TCP `ports` and `expose`, as a scenario writes them. */
 import { isPort } from "../../scenario/services/ports.ts";
-import { isMap, listOf, textOf, type Fields } from "./values.ts";
+import { listOf, textOf, type Fields } from "./values.ts";
+import { isRecord } from "../../data/is-record.ts";
 
 /** Media and FTP servers publish thousands. */
 const MAX_RANGE = 100;
@@ -20,7 +21,7 @@ function longForm(text: string): Fields {
 
 export function portsOf({ ports, expose }: Fields): string[] {
   return [...listOf(ports), ...listOf(expose)].flatMap((entry) => {
-    const { target, published, protocol = "tcp" } = isMap(entry) ? entry : longForm(String(entry));
+    const { target, published, protocol = "tcp" } = isRecord(entry) ? entry : longForm(String(entry));
     const publishedPorts = rangeOf(textOf(published));
     const targetPorts = String(protocol).toLowerCase() === "tcp" ? rangeOf(textOf(target)) : [];
     return targetPorts.map((port, at) =>

@@ -4,6 +4,7 @@
  *
  * Omitted: the shell's variables, so that runs are reproducible; and Compose's format 1, which has no `services`.
  */
+import { filterEntries } from "../../data/records.ts";
 import { inputError, type Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import { builtin, displayPath } from "../../platform/machine.ts";
 import { parseDotEnv, parseRawEnv } from "./dotenv.ts";
@@ -165,7 +166,7 @@ export function envFileVariables(service: Service): Variables {
       ...(format === "raw" ? parseRawEnv(source, visibleVariables) : parseDotEnv(source, visibleVariables, found)),
     };
   }
-  return Object.fromEntries(Object.entries(found).filter(([name]) => !Object.hasOwn(fieldsOf(environment), name)));
+  return filterEntries(found, (name) => !Object.hasOwn(fieldsOf(environment), name));
 }
 
 export const environmentOf = (service: Service): Variables => ({

@@ -2,6 +2,7 @@
  * Implements a scenario's `compose` key: translates a Compose project's services into scenario services. A `Finding`
  * reports what cannot be simulated, as a warning or as a reason to refuse the project.
  */
+import { mapValues, filterEntries } from "../../data/records.ts";
 import { didYouMean, type Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import type { Composed, ComposedService, ComposeRequest } from "../../scenario/services/composed.ts";
 import { builtin } from "../../platform/machine.ts";
@@ -13,7 +14,8 @@ import { countOf, dependenciesOf, hostsOf, isJob, validName } from "./relations.
 import { secretsOfService } from "./secrets.ts";
 import { findingsOfSharing } from "./sharing.ts";
 import { refusal, type Finding } from "./support.ts";
-import { isMap, mapValues, type Fields } from "./values.ts";
+import { type Fields } from "./values.ts";
+import { isRecord } from "../../data/is-record.ts";
 
 const CONDITIONS: { readonly [word: string]: string } = {
   service_started: "started",
@@ -119,8 +121,8 @@ function startOrderOf(
 function withoutEmpty(fields: Fields): Fields {
   const isEmpty = (value: unknown): boolean =>
     value === undefined || value === null || (typeof value === "object" && Object.keys(value).length === 0);
-  const cleaned = mapValues(fields, (value) => (isMap(value) ? withoutEmpty(value) : value));
-  return Object.fromEntries(Object.entries(cleaned).filter(([, value]) => !isEmpty(value)));
+  const cleaned = mapValues(fields, (value) => (isRecord(value) ? withoutEmpty(value) : value));
+  return filterEntries(cleaned, (_, value) => !isEmpty(value));
 }
 
 export const sentenceOf = ({ service, text }: Finding): string => `${service.name} ${text}`;

@@ -5,6 +5,7 @@
  * Two long-running writers are refused. With one, or with a job that writes, the other services get a warning.
  * A job is a service that others wait for to exit, such as a migration.
  */
+import { addTo } from "../../data/maps.ts";
 import type { Project, Service } from "./project.ts";
 import { volumesOf } from "./storage.ts";
 import { refusal, warning, type Finding } from "./support.ts";
@@ -28,7 +29,7 @@ export function findingsOfSharing(
     const volumes = volumesOf(user.service, project).filter(({ type }) => type === "volume");
     for (const name of new Set(volumes.flatMap(({ source }) => source ?? []))) {
       const writes = volumes.some(({ source, read_only }) => source === name && !read_only);
-      users.set(name, [...(users.get(name) ?? []), { ...user, writes }]);
+      addTo(users, name, { ...user, writes });
     }
   }
   return [...users].flatMap(([name, volumeUsers]) =>

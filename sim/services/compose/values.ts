@@ -1,13 +1,11 @@
 /** The loose values of Compose files and Dockerfiles. */
 import { splitWords } from "../../configuration/formats/words.ts";
+import { isRecord } from "../../data/is-record.ts";
 
 export type Fields = { readonly [key: string]: unknown };
 export type Variables = { readonly [name: string]: string };
 
-export const isMap = (value: unknown): value is Fields =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
-
-export const fieldsOf = (value: unknown): Fields => (isMap(value) ? value : {});
+export const fieldsOf = (value: unknown): Fields => (isRecord(value) ? value : {});
 
 export const listOf = (value: unknown): unknown[] => (value === undefined || value === null ? [] : [value].flat());
 
@@ -36,11 +34,6 @@ export function pairsOf(value: unknown): { readonly [name: string]: string | nul
     }),
   );
 }
-
-export const mapValues = <From, To>(
-  record: { readonly [key: string]: From },
-  change: (value: From, key: string) => To,
-): { [key: string]: To } => Object.fromEntries(Object.entries(record).map(([key, item]) => [key, change(item, key)]));
 
 /** A variable makes a boolean a string, and Compose also accepts the words of YAML 1.1. */
 export const isTrue = (value: unknown): boolean => /^(true|yes|on|y)$/i.test(textOf(value) ?? "");

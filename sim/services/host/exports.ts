@@ -5,6 +5,7 @@
  * `cluster` is set for a replicated store. It says whether the test's `operations` and `leader` were detected earlier,
  * when the scenario was read (see test-interface.ts). The run cannot use one that was not.
  */
+import { filterEntries } from "../../data/records.ts";
 import { closest, didYouMean } from "../../scenario/reading/diagnostics.ts";
 import type { Cluster } from "../../scenario/services/config.ts";
 
@@ -36,7 +37,7 @@ export function withoutUnrelated(exports: Exports, cluster: Cluster | undefined)
 
   const usesLeader = cluster?.hasLeader === true && exports["leader"] === "function";
   const isUnrelated = (name: string): boolean => name === "operations" || (name === "leader" && !usesLeader);
-  return Object.fromEntries(Object.entries(exports).filter(([name]) => !isUnrelated(name)));
+  return filterEntries(exports, (name) => !isUnrelated(name));
 }
 
 type Problem = readonly [message: string, hint: string];

@@ -5,6 +5,7 @@
  *
  * A record is a `state` update, an `entry` of a replicated log, or a value on which instances must `agree`.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import type { GuestCtx } from "../../guests/common/guest.ts";
 import type { StateRecord } from "../../guests/contract/records.ts";
 import { equal, type Log, type Value } from "../../protocol.ts";
@@ -98,8 +99,7 @@ export class ReportedStates {
 
   /** Stores a log entry, and notes it with the first peer that has a different entry at that index. */
   #store(entry: ReportedEntry, name: string, node: Reporting, boot: number): void {
-    const log = this.#logs.get(name) ?? new ReportedLog();
-    this.#logs.set(name, log);
+    const log = getOrAdd(this.#logs, name, () => new ReportedLog());
     const replaced = log.store(entry);
     this.#showLog(name, node);
 

@@ -5,6 +5,7 @@
  * An event happens on one machine. If the test then sends or logs for another, that action is queued, and a timer with
  * no delay runs it on the right machine.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import type { GuestCtx } from "../../guests/common/guest.ts";
 import { Log, type AnyMessage, type Completion, type Operation, type Value } from "../../protocol.ts";
 import { TEST_MACHINE } from "../../scenario/services/config.ts";
@@ -73,8 +74,7 @@ export class TestProcess {
    */
   on(machine: string, action: Action): void {
     if (machine === this.#ctx.self) return action(this.#ctx);
-    const queue = this.#queued.get(machine) ?? [];
-    this.#queued.set(machine, queue);
+    const queue = getOrAdd(this.#queued, machine, () => []);
     queue.push(action);
     if (queue.length === 1) this.#run.orchestrator.setTimer(machine, WAKE, 0);
   }

@@ -12,6 +12,7 @@
  */
 import type { Fields } from "../../campaign/swarm/data.ts";
 import { isEventual } from "../../check/eventual.ts";
+import { filterEntries } from "../../data/records.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -59,7 +60,7 @@ function untimedChecks({ expect }: Scenario, written: WrittenLoad): Fields {
   if (levels.length === 0) return {};
 
   const names = [...levels, "invariants", DEFECTS];
-  return Object.fromEntries(Object.entries(written.expect ?? {}).filter(([name]) => names.includes(name)));
+  return filterEntries(written.expect ?? {}, (name) => names.includes(name));
 }
 
 /** Whether the scenario is a store whose reads are checked, and whose workload is left to the hunt. */

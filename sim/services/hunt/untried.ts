@@ -4,6 +4,7 @@ import { runsWith } from "../../campaign/coverage/covered.ts";
 import type { HuntReport } from "../../campaign/hunt/tally.ts";
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
 import type { Untested } from "../../campaign/swarm/untested.ts";
+import { sumBy } from "../../data/sum.ts";
 import { serviceTimerText } from "../../explain/remarks/additional-runs.ts";
 import { CHILD_KILLED } from "../../runtime/process.ts";
 import { realInstances, type Deployment } from "../../scenario/services/config.ts";
@@ -56,7 +57,7 @@ export function untriedFaults(
 export function unreachedTimers(plan: CampaignPlan, { longerTimers = [], checkGaps = [] }: HuntReport): Untested[] {
   const restriction = restrictionIn(plan);
   const why = restriction === undefined ? "" : ` (the scenario's \`${restriction}\` rules out longer faults)`;
-  const discarded = checkGaps.reduce((sum, { reason, runs }) => sum + (reason === "discarded" ? runs : 0), 0);
+  const discarded = sumBy(checkGaps, ({ reason, runs }) => (reason === "discarded" ? runs : 0));
   const relaxed = checkGaps.filter(({ additional }) => additional !== undefined).map(gapText);
   const detail = `${countOf(discarded, "additional run")} had no verdict`;
   return [

@@ -1,4 +1,5 @@
 /** A service with `image` or `build`. */
+import { getOrAdd } from "../../data/maps.ts";
 import { withMachine } from "../../platform/guard.ts";
 import { TEST_MACHINE, type Container, type ServiceConfig } from "../../scenario/services/config.ts";
 import { machineVariables } from "../../guests/programs/command.ts";
@@ -86,11 +87,9 @@ class ImageService implements OpenService {
 
   #release(deployed: string | undefined): Release {
     const source = deployed === undefined ? this.#container : { image: deployed };
-    const release =
-      this.#releases.get(deployed) ??
-      withMachine(() => new Release(imageFor(source, this.#workspace), this.#container));
-    this.#releases.set(deployed, release);
-    return release;
+    return getOrAdd(this.#releases, deployed, () =>
+      withMachine(() => new Release(imageFor(source, this.#workspace), this.#container)),
+    );
   }
 
   #diskOf({ root, user }: Release): Image {

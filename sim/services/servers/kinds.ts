@@ -6,6 +6,7 @@
  * No Docker image or entry script runs. Of the images' variables, only those for PostgreSQL's user and for the
  * database's name are read here.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import { wholeText } from "../../input/decode.ts";
 import { withMachine } from "../../platform/guard.ts";
 import { inputError } from "../../scenario/reading/diagnostics.ts";
@@ -49,9 +50,7 @@ function imageOf(key: string, engine: Engine, afterJobs: string | undefined, cpu
     // Further instances copy the result, for as long as this sandbox exists.
     source = `${sandbox.folder}/template/data`;
   };
-  const image = images.get(key + afterJobs) ?? { project: undefined, installed: [engine.program.path], prepare };
-  images.set(key + afterJobs, image);
-  return image;
+  return getOrAdd(images, key + afterJobs, () => ({ project: undefined, installed: [engine.program.path], prepare }));
 }
 
 /** The folder with the data that the scenario's jobs left for this instance, if any. */
@@ -63,8 +62,7 @@ function dataAfterJobs({ service, run, ctx }: Instance): string | undefined {
 function startServer(key: string, engine: Engine, instance: Instance): ProgramProcess {
   const limitMs = instance.ctx.machine.orchestrator?.programs?.cpuLimitMs;
   const host = hostOf(instance, imageOf(`${key} ${limitMs}`, engine, dataAfterJobs(instance), limitMs));
-  const observe = observers.get(host) ?? engine.observers(host.sandbox);
-  observers.set(host, observe);
+  const observe = getOrAdd(observers, host, () => engine.observers(host.sandbox));
   instance.ctx.emit(SERVER_STARTED, { version: engine.program.version });
   return new (engine.Process ?? ProgramProcess)(instance, host, { launch: engine.launch, observe });
 }

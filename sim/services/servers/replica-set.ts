@@ -1,4 +1,5 @@
 /** Which instance of a replicated server is the primary in one run. Host names and the selector `leader` follow it. */
+import { getOrAdd } from "../../data/maps.ts";
 import type { Replication, ServiceConfig } from "../../scenario/services/config.ts";
 import type { ServicesRun } from "../../guests/contract/kind.ts";
 
@@ -62,8 +63,7 @@ export function perService<Shared>(
 ): (run: ServicesRun, service: ServiceConfig) => Shared {
   const runs = new WeakMap<ServicesRun, Map<string, Shared>>();
   return (run, service) => {
-    const byName = runs.get(run) ?? new Map<string, Shared>();
-    runs.set(run, byName);
+    const byName = getOrAdd(runs, run, () => new Map<string, Shared>());
     if (!byName.has(service.name)) byName.set(service.name, create(run, service));
     return byName.get(service.name) as Shared;
   };

@@ -2,6 +2,8 @@
  * Checks the `agree` records: all instances must report the same value for each name and key, such as one command for
  * each index of a log. The result is unknown if no two instances reported the same key.
  */
+import { isRecord } from "../../data/is-record.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import { countOf, formatInstant, listOf } from "../../explain/index.ts";
 import { shorten } from "../../text/shorten.ts";
 import type { ExpectationResult } from "../../result/result.ts";
@@ -16,9 +18,7 @@ const MAX_NAMES = 5;
 /** JSON with sorted fields, so that their order does not affect a comparison. */
 export const canonical = (value: unknown): string =>
   JSON.stringify(value, (_, item: unknown) =>
-    typeof item === "object" && item !== null && !Array.isArray(item)
-      ? Object.fromEntries(Object.entries(item).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : item,
+    isRecord(item) ? Object.fromEntries(Object.entries(item).sort(([a], [b]) => (a < b ? -1 : 1))) : item,
   );
 
 export const quoted = (value: unknown): string => shorten(canonical(value), MAX_QUOTED_LENGTH);
@@ -38,8 +38,7 @@ export function judgeAgreement(claims: readonly Claim[]): ExpectationResult[] {
   const compared = new Set<Claim>();
   for (const claim of claims) {
     const id = canonical([claim.name, claim.key]);
-    const first = firsts.get(id) ?? claim;
-    firsts.set(id, first);
+    const first = getOrAdd(firsts, id, () => claim);
     if (canonical(first.value) !== canonical(claim.value)) return [disagreement(first, claim)];
     if (first.node !== claim.node) compared.add(first);
   }

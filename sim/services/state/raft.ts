@@ -7,6 +7,8 @@
  *
  * A `Finding` has a violation, or the `count` of comparisons that held. With a count of 0, nothing was checked.
  */
+import { getOrAdd } from "../../data/maps.ts";
+import { sumBy } from "../../data/sum.ts";
 import { countOf, listOf } from "../../explain/index.ts";
 import type { ExpectationResult } from "../../result/result.ts";
 import { RAFT } from "../../scenario/services/state.ts";
@@ -72,8 +74,7 @@ function logMatching(entries: readonly Entry[]): Finding {
   let count = 0;
   for (const entry of entries.filter(({ value }) => value !== undefined)) {
     const key = `${entry.index} ${entry.term}`;
-    const first = firsts.get(key) ?? entry;
-    firsts.set(key, first);
+    const first = getOrAdd(firsts, key, () => entry);
     if (first.node !== entry.node) count += 1;
     if (canonical(first.value) === canonical(entry.value)) continue;
     const stored = [first, entry].map((entry) => `${entry.node} stored ${quoted(entry.value)} ${at(entry)}`);
@@ -152,7 +153,7 @@ export function judgeRaft(groups: readonly Group[]): ExpectationResult {
   const uncheckedNote =
     unchecked.length > 0 ? [`\`invariants: raft\` lacked the reports to check ${listOf(unchecked)}`] : [];
   const gaps = [...groups.flatMap(silentInstances), ...uncheckedNote, ...groups.flatMap(unseenLeaders)].join("; ");
-  const examined = { count: groups.reduce((sum, { records }) => sum + records.length, 0), noun: "report" };
+  const examined = { count: sumBy(groups, ({ records }) => records.length), noun: "report" };
   if (held.length === 0) return { name: RAFT, verdict: "unknown", detail: `${gaps}.`, examined };
 
   const detail = `In ${countOf(examined.count, "report")}, ${listOf(held.map(({ name }) => name))} held.`;

@@ -1,4 +1,5 @@
 /** What reported state adds to the account of a cluster's failure: terms, indexes, diverging logs and snapshots. */
+import { addTo } from "../../data/maps.ts";
 import type { Position, ReportedCourse, StateStep } from "../../explain/cluster/account.ts";
 import type { ServicesFacts } from "../verdict/facts.ts";
 import { electionsIn, groupsIn, installsIn, type Entry, type Group, type Report } from "./reports.ts";
@@ -54,7 +55,7 @@ function lostElections(reports: readonly Report[]): StateStep[] {
   let leaders = 0;
   for (const report of reports) {
     const key = `${leaders} ${report.node}`;
-    if (report.changes.includes("candidate")) series.set(key, [...(series.get(key) ?? []), report]);
+    if (report.changes.includes("candidate")) addTo(series, key, report);
     if (!report.changes.includes("leader")) continue;
     // The winner's last candidacy was not lost.
     series.get(key)?.pop();

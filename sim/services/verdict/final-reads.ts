@@ -4,6 +4,8 @@
  * compared sorted.
  */
 import type { Verdict } from "../../check/verdict.ts";
+import { getOrAdd } from "../../data/maps.ts";
+import { sumBy } from "../../data/sum.ts";
 import { byCount, countOf, formatInstant, listOf } from "../../explain/index.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TraceEvent } from "../../trace/event.ts";
@@ -44,8 +46,7 @@ export class FinalReads {
     const instance = this.#nodes[node - this.#firstReader];
     if (instance === undefined) return;
 
-    const reads = this.#reads.get(instance) ?? new Map<string, Read>();
-    this.#reads.set(instance, reads);
+    const reads = getOrAdd(this.#reads, instance, () => new Map<string, Read>());
     if (kind === "invoke") return;
 
     // A read has its key in the event. A final transaction has none there, and one step: `["r", key, value]`.
@@ -67,7 +68,7 @@ export class FinalReads {
   }
 
   verdict(): Verdict {
-    const operations = [...this.#reads.values()].reduce((sum, reads) => sum + reads.size, 0);
+    const operations = sumBy([...this.#reads.values()], (reads) => reads.size);
     const base = { consistency: "converged", model: "replicas", algorithm: "final reads", operations, explored: 0 };
     const differing = this.#keys.filter((key) => new Set(this.#readsOf(key).map(({ text }) => text)).size > 1);
     const [key] = differing;

@@ -5,6 +5,7 @@
  */
 import type { Operation } from "../../check/history.ts";
 import { lostFromBag } from "../../check/messages/bag.ts";
+import { maxOf } from "../../data/sum.ts";
 import { byCount, countOf, formatCount } from "../../explain/index.ts";
 import { isLevel } from "../../scenario/format/index.ts";
 import type { ExpectationResult } from "../../result/result.ts";
@@ -23,7 +24,7 @@ const stepsOf = (value: unknown, f: string): TransactionStep[] =>
 
 /** The commits with an append that no final read of its key shows. */
 function lostCommits(commits: readonly Operation[], history: readonly Operation[], settledNs: number): number {
-  const fromNs = commits.reduce((last, { returnedAt }) => Math.max(last, returnedAt), settledNs);
+  const fromNs = maxOf(commits, ({ returnedAt }) => returnedAt, settledNs);
   const finalElements = new Map<unknown, Set<unknown>>();
   for (const { output } of history.filter(({ outcome, invokedAt }) => outcome === "ok" && invokedAt >= fromNs)) {
     for (const [, key, list] of stepsOf(output, "r")) {

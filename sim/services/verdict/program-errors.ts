@@ -3,6 +3,7 @@
  * defect is an error that no fault excuses: a signal, a sanitizer's report, an assertion, a panic or a dead thread
  * at any time, and an error of the kind `bug` while no fault is active. `awaitsDependency` is the exception.
  */
+import { sumBy } from "../../data/sum.ts";
 import { countOf, formatInstant } from "../../explain/index.ts";
 import { seconds } from "../../kernel/time.ts";
 import { errorText, type ProgramErrorKind } from "../../runtime/program-error.ts";
@@ -79,8 +80,7 @@ export function programErrorsOf(facts: ServicesFacts): ProgramErrorResult[] {
   return [...groups.values()].sort((a, b) => rank(a) - rank(b) || a.atNs - b.atNs);
 }
 
-export const defectsIn = (errors: readonly ProgramErrorResult[]): number =>
-  errors.reduce((sum, { defects }) => sum + defects, 0);
+export const defectsIn = (errors: readonly ProgramErrorResult[]): number => sumBy(errors, ({ defects }) => defects);
 
 export function programErrorText(error: ProgramErrorResult): string {
   const { node, kind } = error;

@@ -6,6 +6,7 @@
  * A command has only its exit code, which does not tell a failed assertion from an outage. The verdict therefore also
  * looks at when it ran. The supervisor's `commandEnded` notes have each run of a command, with an `error` if it failed.
  */
+import { sumBy } from "../../data/sum.ts";
 import type { Worded } from "../../explain/remarks/remark.ts";
 import { countOf, formatCount, formatInstant } from "../../explain/index.ts";
 import type { ExpectationResult } from "../../result/result.ts";
@@ -141,7 +142,7 @@ function judgeClient(result: ExpectationResult, run: ServicesFacts): Expectation
   if (!passes) return [result];
 
   const passedCommands = endedIn(run.notes, "client").filter(({ error }) => !error);
-  const tests = passedCommands.reduce((sum, command) => sum + (command.tests ?? 0), 0);
+  const tests = sumBy(passedCommands, (command) => command.tests ?? 0);
   const more = tests === 0 ? "" : `, and ${countOf(tests, "test")} passed in them`;
   return [{ ...result, verdict: "pass", detail: `${share}${more}.` }];
 }
@@ -172,7 +173,7 @@ export function judgeCommands(results: readonly ExpectationResult[], run: Servic
 
 export function warningsOfCommands(run: ServicesFacts): Worded[] {
   const ended = endedIn(run.notes, "setup", "client", "check", "anytime");
-  const operations = ended.reduce((sum, command) => sum + command.operations, 0);
+  const operations = sumBy(ended, (command) => command.operations);
   const isHistoryChecked = run.scenario.expect.some(({ type }) => type === "consistency");
   const unchecked = `the test recorded ${countOf(operations, "operation")}, but no consistency level checks them; add, for example, \`expect: { linearizable: true }\``;
   const failed = isTemplate(run) ? endedIn(run.notes, "client", "anytime").flatMap(({ error }) => error ?? []) : [];

@@ -8,6 +8,7 @@
  * whose history the scenario's expectations check. The entry point is `judgeServices`.
  */
 import { weigh, type Evidence } from "../../check/evidence.ts";
+import { sumBy } from "../../data/sum.ts";
 import { gistOf } from "../../explain/free-text.ts";
 import { countOf, formatCount, formatInstant, listOf } from "../../explain/index.ts";
 import type { MetricValues } from "../../metrics/index.ts";
@@ -247,6 +248,6 @@ function judgePassedCheck(run: ServicesFacts, note: NoteOf<"passed">): Expectati
 function judgeAlways(run: ServicesFacts): ExpectationResult[] {
   const failure = run.failure("always");
   if (failure !== undefined) return [failedBy(failure, `on ${failure.node} at ${formatInstant(failure.atNs)}`)];
-  const count = run.notesOf("evaluated").reduce((sum, note) => sum + note.count, 0);
+  const count = sumBy(run.notesOf("evaluated"), (note) => note.count);
   return count === 0 ? [] : [weighed("always", { count, noun: "assertion" }, `It held in ${countOf(count, "call")}.`)];
 }

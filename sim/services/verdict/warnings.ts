@@ -3,6 +3,7 @@
  * notes that the supervisor keeps, and do not change the verdict. Each has a subject, by which a hunt recognizes it
  * across runs. A hunt's report counts those that are wrapped in `counted`, and leaves out the `uncounted` ones.
  */
+import { sumBy } from "../../data/sum.ts";
 import { byCount, countOf, formatInstant, listOf } from "../../explain/index.ts";
 import { remark, type Remark, type Worded } from "../../explain/remarks/remark.ts";
 import type { UserError } from "../../runtime/process.ts";
@@ -138,7 +139,7 @@ function warningsOfTest({ notes, calls, hasOperations, callNoun, caught }: Servi
   const uncaught = notesOf(notes, "uncaught");
   const earlyCallsToReport = calls.failMostlyWithoutFault ? [] : earlyCalls(calls);
   const early = commonErrors(earlyCallsToReport);
-  const earlyCount = early.reduce((sum, { count }) => sum + count, 0);
+  const earlyCount = sumBy(early, ({ count }) => count);
   // The history has the timeouts of `operations`.
   const hung = hasOperations ? 0 : (notesOf(notes, "unfinished").find(({ stage }) => stage === "client")?.count ?? 0);
   const leaderless = notesOf(notes, "leaderless").map(

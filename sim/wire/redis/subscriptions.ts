@@ -1,4 +1,5 @@
 /** Distinguishes Pub/Sub messages from replies. A subscription is confirmed once for each of its channels. */
+import { getOrAdd } from "../../data/maps.ts";
 import type { RedisValue } from "./values.ts";
 
 export class Subscriptions {
@@ -29,8 +30,7 @@ export class Subscriptions {
       return !isResp2Message;
     }
 
-    const channels = this.#channels.get(prefix) ?? new Set();
-    this.#channels.set(prefix, channels);
+    const channels = getOrAdd(this.#channels, prefix, () => new Set());
     channels[isLeaving ? "delete" : "add"](content[1]?.content);
     this.#confirmed += 1;
     // An UNSUBSCRIBE without arguments is confirmed once for each channel that it leaves.

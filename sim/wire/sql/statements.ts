@@ -5,6 +5,7 @@
  *
  * Only conditions that are joined by AND narrow an access. An empty `where` means that any row may be meant.
  */
+import { filterEntries } from "../../data/records.ts";
 import { abridge, MAX_STATEMENT } from "../bytes.ts";
 import type { Access, Operation } from "../operation.ts";
 
@@ -167,7 +168,7 @@ function insertOf(tokens: readonly Token[], start: number, name: string): Access
 
   const keys = clause(conflict, 1).map(({ text }) => text);
   const columnsOfRow = (isKey: boolean): Access["where"] =>
-    Object.fromEntries(Object.entries(row).filter(([column]) => keys.includes(column) === isKey));
+    filterEntries(row, (column) => keys.includes(column) === isKey);
   // An addition, a subtraction or `||` is taken to depend on the stored value.
   const isRelative = conflict.some((token) => is(token, "+", "-", "|"));
   return {

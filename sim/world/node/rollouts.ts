@@ -6,6 +6,7 @@
  * The node restarts as after any exit, and then reads what is recorded here. Each step is a scheduled event that carries
  * the rest of the rollout.
  */
+import { increment } from "../../data/maps.ts";
 import { ms } from "../../kernel/time.ts";
 import type { WorldEvent } from "../event.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
@@ -75,7 +76,7 @@ export class Rollouts {
     const target = this.#world.simulated(node);
     if (rollout.entry !== undefined) this.entries.set(node, rollout.entry);
     if (rollout.moves) target.holdAfterExit(fault);
-    if (!rollout.keepsFiles) this.replacements.set(node, (this.replacements.get(node) ?? 0) + 1);
+    if (!rollout.keepsFiles) increment(this.replacements, node);
 
     const wasUp = target.isUp;
     this.#stop(node, rollout.graceNs, fault, cause);
@@ -105,7 +106,7 @@ export class Rollouts {
     const target = this.#world.simulated(node);
 
     // A `restart` may have started it already, at its old address.
-    if (!target.isUp) this.moves.set(name, (this.moves.get(name) ?? 0) + 1);
+    if (!target.isUp) increment(this.moves, name);
     target.releaseDown(fault);
   }
 

@@ -1,3 +1,5 @@
+import { increment } from "../../data/maps.ts";
+
 /** How long a resource is busy within a window. Work is booked when it starts, and cancelled if it is cut short. */
 export class BusyTime {
   readonly #fromNs: number;
@@ -23,7 +25,7 @@ export class BusyTime {
     const first = Math.max(0, Math.floor((fromNs - this.#fromNs) / this.#stepNs));
     for (let step = first; this.#startOf(step) < Math.min(untilNs, this.#untilNs); step += 1) {
       const busyNs = this.#overlap(Math.max(fromNs, this.#startOf(step)), Math.min(untilNs, this.#startOf(step + 1)));
-      this.#steps.set(step, (this.#steps.get(step) ?? 0) + weight * busyNs);
+      increment(this.#steps, step, weight * busyNs);
     }
 
     this.#open.push([fromNs, untilNs, weight]);

@@ -1,6 +1,5 @@
 /** Runs a scenario twice in lockstep: the sentences come from the recorded world, and the facts from a plain one. */
 import { protocols } from "../../../protocols/index.ts";
-import { addTo } from "../../../sim/check/lists.ts";
 import { copyState } from "../../../sim/protocol.ts";
 import { HandlerRecorder, type HandlerCall } from "../../../sim/diagnose/calls/recorder.ts";
 import { headerOf } from "../../../sim/run/header.ts";
@@ -10,6 +9,7 @@ import { TraceEncoder } from "../../../sim/trace/encode.ts";
 import type { TraceEvent } from "../../../sim/trace/event.ts";
 import { World } from "../../../sim/world/world.ts";
 import type { Facts } from "./claims.ts";
+import { addTo } from "../../../sim/data/maps.ts";
 
 /** A send that waits for the disk never happens if the node crashes first, or the run ends. */
 const SYNC_NS = 100e6;

@@ -6,6 +6,7 @@
  * that the user started.
  */
 import { models, type Operation } from "../../../sim/check/index.ts";
+import { mapValues } from "../../../sim/data/records.ts";
 import type { Value } from "../../../sim/protocol.ts";
 import type { Argument, ClientSide } from "../../../sim/protocol/client-side.ts";
 import { accountsIn } from "../../../sim/world/bank.ts";
@@ -35,7 +36,7 @@ export function argumentsAt(cluster: LiveCluster, node: number, key: string): Ar
   const declared = { ...modelArguments(cluster, key), ...client?.arguments?.(key, shown(), world.config.options) };
   const bounded = (argument: Argument): Argument =>
     argument.choices ? { ...argument, choices: argument.choices.slice(0, MOST_CHOICES) } : argument;
-  return Object.fromEntries(Object.entries(declared).map(([f, argument]) => [f, bounded(argument)]));
+  return mapValues(declared, (argument) => bounded(argument));
 }
 
 /**

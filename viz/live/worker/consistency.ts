@@ -10,6 +10,7 @@ import { operationsOf, type HistoryEvent, type Operation } from "../../../sim/ch
 import { knownLevel } from "../../../sim/check/known-levels.ts";
 import { implies } from "../../../sim/check/lattice.ts";
 import type { Verdict } from "../../../sim/check/verdict.ts";
+import { sumBy } from "../../../sim/data/sum.ts";
 import type { InterimChecks } from "../../../sim/observe/checks/rules/interim.ts";
 import { judgeVerdict } from "../../../sim/scenario/outcome/expectations.ts";
 import { guaranteedChecksIn, declaresGuarantees } from "../../../sim/scenario/contract/guarantees.ts";
@@ -210,7 +211,7 @@ function withoutGeneratedReads(history: readonly HistoryEvent[], calls: readonly
 function isInvented({ key, output, returned }: Operation, operations: readonly Operation[], model: unknown): boolean {
   const updates = operations.filter((update) => update.key === key && update.f !== "read" && update.invoked < returned);
   if (model === "counter") {
-    const largestPossible = updates.reduce((sum, { input }) => sum + Math.abs(Number(input ?? 1)), 0);
+    const largestPossible = sumBy(updates, ({ input }) => Math.abs(Number(input ?? 1)));
     return Math.abs(Number(output)) > largestPossible;
   }
 

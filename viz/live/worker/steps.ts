@@ -3,11 +3,11 @@
  * of plain events are abridged, but violations and harm (such as a lost write) are always listed. A side is one of the
  * compared clusters.
  */
-import { addTo } from "../../../sim/check/lists.ts";
 import type { Step, TimedAction } from "../wire.ts";
 import { actionText, keyText } from "./action-text.ts";
 import { playedSteps } from "./played.ts";
 import type { Side } from "./side.ts";
+import { addTo } from "../../../sim/data/maps.ts";
 
 const MOST_ACTIONS = 60;
 /** The limit for each side between two actions. A rotating leader would otherwise bury the actions. */

@@ -3,6 +3,7 @@
  * A rejection is one violation of a consistency level. Its `culprit` is the operation that revealed it, and its
  * `guarantee` says whether the protocol guarantees that level (`given`) or, for example, allows the violation (`none`).
  */
+import { sum } from "../../../sim/data/sum.ts";
 import { formatInstant } from "../../../sim/text/times.ts";
 import { formatValue } from "../../../sim/explain/value.ts";
 import type { Outcome, SideView, Step } from "../wire.ts";
@@ -45,7 +46,7 @@ export function tallyOf(calls: readonly Call[], rejections: readonly Rejection[]
     pending: calls.length - ended.length,
     ok: latencies.length,
     stale: ended.filter(({ invocation }) => stale.has(invocation.id)).length,
-    meanNs: latencies.reduce((sum, time) => sum + time, 0) / Math.max(1, latencies.length),
+    meanNs: sum(latencies) / Math.max(1, latencies.length),
   };
 }
 

@@ -6,6 +6,7 @@
  * The indexer calls `event`, `field` and `emit` as it reads, and `lanes` once at the end. Positions (`from`, `until`)
  * are event numbers. Clients' endpoint numbers follow those of the nodes.
  */
+import { getOrAdd } from "../../../sim/data/maps.ts";
 import { LEAVES, type TraceEvent, type TraceHeader } from "../../../sim/trace/event.ts";
 import type { SkimmedChange } from "../../../sim/trace/skim-changes.ts";
 import type { NodeStatus } from "../narrative/story.ts";
@@ -126,8 +127,7 @@ export class ClientLanes {
     for (const event of this.#rebalanceEvents) {
       const { name, data } = eventAt(event) ?? {};
       const { group = "", reason = "" } = Object(data) as { readonly group?: string; readonly reason?: string };
-      const rebalances = byGroup.get(group) ?? [];
-      byGroup.set(group, rebalances);
+      const rebalances = getOrAdd(byGroup, group, () => []);
       const isOpen = rebalances.at(-1)?.until === count;
       if (name === "rebalance.started" && !isOpen) {
         rebalances.push({ from: event, until: count, reason: String(reason) });

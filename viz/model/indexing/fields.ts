@@ -3,6 +3,8 @@
  * changed; its values stay in the trace, and are read from there when somebody looks. A log notes the lengths that it had as well, so
  * that any entry is found without the others, and a record is copied now and then, so that few blocks have to be read for it.
  */
+import { isRecord } from "../../../sim/data/is-record.ts";
+import { addTo, getOrAdd } from "../../../sim/data/maps.ts";
 import { FEW_CHANGES } from "../../../sim/trace/abridged.ts";
 import type { Change, FieldChange } from "../../../sim/trace/event.ts";
 import { ShownLog } from "../../../sim/trace/log.ts";
@@ -82,7 +84,7 @@ class FieldTrack {
 
   #begin(value: unknown): void {
     this.log?.clear();
-    this.#working = isPlainRecord(value) ? new Map(Object.entries(value)) : undefined;
+    this.#working = isRecord(value) ? new Map(Object.entries(value)) : undefined;
     this.#elements = Array.isArray(value) ? value : NO_ELEMENTS;
   }
 
@@ -125,10 +127,6 @@ function arrayAt(track: FieldTrack, place: number, steps: readonly Step[]): unkn
   return elements.slice();
 }
 
-function isPlainRecord(value: unknown): value is PlainRecord {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 /** One node's field at a moment. */
 export interface FieldAt {
   readonly field: string;
@@ -164,8 +162,7 @@ export class FieldHistory {
   push(block: number, event: number, node: number, field: string, change: SkimmedChange): void {
     const tracks = this.#nodes[node];
     if (tracks === undefined) return;
-    let track = tracks.get(field);
-    if (track === undefined) tracks.set(field, (track = new FieldTrack()));
+    const track = getOrAdd(tracks, field, () => new FieldTrack());
     this.#changes += track.push(block, event, change, this.#changes < CHANGES_KEPT);
   }
 
@@ -228,7 +225,7 @@ export class FieldHistory {
     let record: Record<string, unknown> = { ...track.copies[copy] };
     const apply = ({ change }: Step): void => {
       if (change.type === "record") applyInPlace(record, change);
-      else if (change.type === "set") record = isPlainRecord(change.value) ? { ...change.value } : {};
+      else if (change.type === "set") record = isRecord(change.value) ? { ...change.value } : {};
     };
     for (let before = track.copied[copy] ?? 0; before < place; before += 1) this.#stepsOf(track, before, node, field).forEach(apply);
     steps.forEach(apply);
@@ -258,9 +255,7 @@ export class FieldHistory {
 function byNode(changes: readonly NodeChange[]): Map<number, NodeChange[]> {
   const nodes = new Map<number, NodeChange[]>();
   for (const one of changes) {
-    const known = nodes.get(one.node);
-    if (known === undefined) nodes.set(one.node, [one]);
-    else known.push(one);
+    addTo(nodes, one.node, one);
   }
   return nodes;
 }

@@ -8,6 +8,7 @@
  * - for the open tab, one field of every node (see openField.ts), or an overview such as the partitions;
  * - the data for the cluster's picture.
  */
+import { isRecord } from "../../../sim/data/is-record.ts";
 import { listOf } from "../../../sim/explain/value.ts";
 import type { AnyProtocol, Drawn } from "../../../sim/protocol.ts";
 import { ShownLog } from "../../../sim/trace/log.ts";
@@ -188,7 +189,7 @@ function placementOf({ header, protocol, replicasOf }: StateSource, nodes: reado
 function summarised({ field: name, value, since }: FieldAt): FieldShown {
   if (isLog(value)) return { name, value: undefined, summary: { type: "log", length: value.length }, since };
 
-  const isScalarOrArray = typeof value !== "object" || value === null || Array.isArray(value);
+  const isScalarOrArray = !isRecord(value);
   if (isScalarOrArray) return { name, value, summary: undefined, since };
   return { name, value: undefined, summary: { type: "record", size: Object.keys(value).length }, since };
 }

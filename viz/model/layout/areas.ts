@@ -1,3 +1,5 @@
+import { sumBy } from "../../../sim/data/sum.ts";
+
 /** Divides a rectangle among groups of nodes, like a treemap: each group's area grows with its size. */
 export interface Area {
   readonly left: number;
@@ -56,7 +58,7 @@ export function areasFor(groups: readonly Group[], bounds: Area, gap: number, { 
   return areas;
 }
 
-const weightOf = (groups: readonly WeightedGroup[]): number => groups.reduce((sum, { weight }) => sum + weight, 0);
+const weightOf = (groups: readonly WeightedGroup[]): number => sumBy(groups, ({ weight }) => weight);
 
 /** How many leading groups come closest to half of the total weight. Each half gets at least one group. */
 function firstHalfLength(groups: readonly WeightedGroup[]): number {

@@ -7,6 +7,7 @@
  * candidate sets of labels (`Said`), such as name and role, or the name alone. A `Cut` has the settings for dividing a
  * rectangle among groups or sections. A node's `homeAngle` is its direction in the unpartitioned cluster.
  */
+import { sum, sumBy } from "../../../sim/data/sum.ts";
 import { areasFor, RIM, TITLE, type Area, type Cut } from "./areas.ts";
 import { homeAngle, type Point } from "./cluster.ts";
 import { bandsFor, inRows, onGrid } from "./grid.ts";
@@ -93,7 +94,7 @@ export function arrange(
   offers: readonly Said[],
   isTiered = false,
 ): Arrangement {
-  const count = sections.reduce((sum, { nodes }) => sum + nodes.length, 0);
+  const count = sumBy(sections, ({ nodes }) => nodes.length);
   let shapes: Shape[] = count > ELLIPSE_UP_TO ? ["rows"] : ["ellipse", "rows"];
   if (isTiered) shapes = ["tiers"];
 
@@ -181,7 +182,7 @@ function areasOf(
   [ofGroups, ofSections]: (typeof SPLIT_SETTINGS)[number],
   tier?: Cell,
 ): Area[] | undefined {
-  const count = sections.reduce((sum, { nodes }) => sum + nodes.length, 0);
+  const count = sumBy(sections, ({ nodes }) => nodes.length);
   const groups = groupsOf(sections);
   const outer = sidesOf(sections, bounds, ofGroups);
   const areas = new Map<Section, Area>();
@@ -220,7 +221,7 @@ function weightAndDirection(
   return { size: nodes.length, x: mean(angles.map(Math.cos)), y: mean(angles.map(Math.sin)) };
 }
 
-const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
+const mean = (values: readonly number[]): number => sum(values) / values.length;
 
 /**
  * Positions one section's nodes in its area, or returns undefined if they do not fit. `count` is the cluster's size.
@@ -241,7 +242,7 @@ function placesIn(
   place: Place,
 ): Point[] | undefined {
   if (areas === undefined) return undefined;
-  const count = sections.reduce((sum, { nodes }) => sum + nodes.length, 0);
+  const count = sumBy(sections, ({ nodes }) => nodes.length);
   const places = new Array<Point>(count);
   for (const [index, { nodes }] of sections.entries()) {
     const found = place(nodes, areas[index] as Area, cell, sections.length === 1, count);

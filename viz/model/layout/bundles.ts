@@ -1,4 +1,5 @@
 /** Groups messages by source and destination, when there are too many to draw individually. */
+import { addTo, increment } from "../../../sim/data/maps.ts";
 import type { Point } from "./cluster.ts";
 
 /** One message: its sender's and receiver's endpoint numbers, its type, and whether it is lost. */
@@ -37,8 +38,7 @@ function bundled(messages: readonly Way[], regionOf: (endpoint: number) => numbe
   for (const message of messages) {
     if (places[message.from] === undefined || places[message.to] === undefined) continue;
     const pair = `${regionOf(message.from)} ${regionOf(message.to)}`;
-    if (!found.has(pair)) found.set(pair, []);
-    found.get(pair)!.push(message);
+    addTo(found, pair, message);
   }
   const bundles = [...found.values()].map((members): Bundle => {
     const first = members[0] as Way;
@@ -56,7 +56,7 @@ function bundled(messages: readonly Way[], regionOf: (endpoint: number) => numbe
 
 function commonest(messages: readonly Way[]): Way {
   const counts = new Map<string, number>();
-  for (const { type } of messages) counts.set(type, (counts.get(type) ?? 0) + 1);
+  for (const { type } of messages) increment(counts, type);
   const [type] = [...counts].sort((a, b) => b[1] - a[1])[0] as [string, number];
   return messages.find((message) => message.type === type) as Way;
 }

@@ -1,4 +1,5 @@
 /** Who hears whom, and the ways between places in the cluster's picture. */
+import { addTo } from "../../../sim/data/maps.ts";
 import type { FaultSpan } from "../narrative/story.ts";
 import type { Section } from "./arrange.ts";
 
@@ -25,7 +26,7 @@ export function groupsUnder(cuts: ReadonlySet<number>, nodes: number, width: num
     }
   }
   const groups = new Map<number, number[]>();
-  for (let node = 0; node < nodes; node += 1) groups.set(rootOf(node), [...(groups.get(rootOf(node)) ?? []), node]);
+  for (let node = 0; node < nodes; node += 1) addTo(groups, rootOf(node), node);
   return [...groups.values()];
 }
 

@@ -1,4 +1,5 @@
 /** Plain data in a few characters, for cells; and which cells of a row differ. */
+import { increment } from "../../../sim/data/maps.ts";
 import { stepsText } from "../../../sim/explain/operation.ts";
 import { formatValue } from "../../../sim/explain/value.ts";
 import { briefText, plainText } from "./plainText.ts";
@@ -72,7 +73,7 @@ export function cellText(value: unknown, isNamed = false): { main: string; rest:
 export function variants(values: readonly unknown[]): number[] {
   const texts = values.map((value) => (value === undefined ? undefined : JSON.stringify(value)));
   const counts = new Map<string, number>();
-  for (const text of texts) if (text !== undefined) counts.set(text, (counts.get(text) ?? 0) + 1);
+  for (const text of texts) if (text !== undefined) increment(counts, text);
   const ranked = [...counts].sort((a, b) => b[1] - a[1]).map(([text]) => text);
   return texts.map((text) => (text === undefined ? 0 : ranked.indexOf(text)));
 }

@@ -2,6 +2,7 @@
  * The order of the nodes' columns and lanes. In a large cluster, the nodes that the run's summary is about come first,
  * so that they need no scrolling.
  */
+import { getOrAdd } from "../../../sim/data/maps.ts";
 import type { Run } from "../run.ts";
 import { isLeading } from "./roles.ts";
 
@@ -11,10 +12,9 @@ const FEW = 9;
 const orders = new WeakMap<Run, readonly number[]>();
 
 export function nodeOrder(run: Run): readonly number[] {
-  if (!orders.has(run)) {
-    orders.set(run, [...new Set([...(run.nodes.length > FEW ? storyNodes(run) : []), ...run.nodes.keys()])]);
-  }
-  return orders.get(run)!;
+  return getOrAdd(orders, run, () => [
+    ...new Set([...(run.nodes.length > FEW ? storyNodes(run) : []), ...run.nodes.keys()]),
+  ]);
 }
 
 /** Reorders a list that has an item for each node. */

@@ -3,6 +3,7 @@
  * embedded in another, such as the Raft group of the controllers. Each change ("turn") is recorded as it is seen, and
  * at the end the turns become spans of constant status, role and term.
  */
+import { getOrAdd } from "../../../sim/data/maps.ts";
 import { isTurn, type SkimmedChange } from "../../../sim/trace/skim-changes.ts";
 import type { Span } from "./story.ts";
 
@@ -24,8 +25,7 @@ export class PartTurns {
     if (change?.type !== "set") return;
     const [part, name] = field.split("/") as [string, string];
     const { value } = change;
-    const byNode = this.#turns.get(part) ?? [];
-    this.#turns.set(part, byNode);
+    const byNode = getOrAdd(this.#turns, part, () => []);
 
     byNode[node] ??= [];
     if (name === "role") byNode[node].push({ from, role: typeof value === "string" ? value : "" });

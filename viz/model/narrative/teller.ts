@@ -1,4 +1,5 @@
 /** Folds a run into its story: roles and terms, faults, troubles. */
+import { isRecord } from "../../../sim/data/is-record.ts";
 import { FaultSpans } from "../../../sim/record/faults.ts";
 import { mentionsIn, withoutTimes } from "../../../sim/explain/free-text.ts";
 import { roleName, termName } from "../../../sim/explain/names.ts";
@@ -169,7 +170,7 @@ function shapeOf(change: SkimmedChange, before: "scalar" | "record" | "log" | un
   if (change.type === "record" || before === "record") return "record";
   if (change.type === "array") return "scalar";
   const value = change.value;
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? "record" : "scalar";
+  return isRecord(value) ? "record" : "scalar";
 }
 
 const leads = (span: Span | undefined): boolean => isLeading(span?.role ?? "") && span?.status !== "down";

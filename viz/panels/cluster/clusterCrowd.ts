@@ -1,4 +1,5 @@
 /** Draws a large cluster: a small mark for each node, and one SVG path for all marks that look the same. */
+import { addTo } from "../../../sim/data/maps.ts";
 import { s, setAttribute } from "../../dom.ts";
 import type { Copy } from "../../drawing/data.ts";
 import type { Point } from "../../model/layout/cluster.ts";
@@ -66,8 +67,7 @@ export class Crowd {
 
     const shapes = new Map<string, string[]>();
     kinds.forEach((kind, node) => {
-      if (!shapes.has(kind)) shapes.set(kind, []);
-      shapes.get(kind)!.push(circle(places[node] as Point, looks[node]?.role === "leader" ? radius + 1.5 : radius));
+      addTo(shapes, kind, circle(places[node] as Point, looks[node]?.role === "leader" ? radius + 1.5 : radius));
     });
     for (const [kind, path] of this.#paths) if (!shapes.has(kind)) setAttribute(path, "d", "");
     for (const [kind, d] of shapes) setAttribute(this.#pathOf(kind), "d", d.join(""));

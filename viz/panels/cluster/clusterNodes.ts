@@ -3,6 +3,7 @@
  * count. For each frame, call `look`, then lay out the cluster, and then call `draw`. In `Places`, `of` has each
  * endpoint's position. A "figure" is the few lines below a disc that show the node's data.
  */
+import { increment } from "../../../sim/data/maps.ts";
 import { s, setText } from "../../dom.ts";
 import { textLine } from "../../drawing/figure.ts";
 import { Figures } from "../../drawing/figures.ts";
@@ -251,7 +252,7 @@ export class ClusterNodes {
 /** Counts each distinct word, the rarest first. */
 function countsOf(words: readonly string[]): string {
   const counts = new Map<string, number>();
-  for (const word of words) counts.set(word, (counts.get(word) ?? 0) + 1);
+  for (const word of words) increment(counts, word);
   return [...counts]
     .sort((a, b) => a[1] - b[1])
     .map(([word, count]) => `${count.toLocaleString("en")} ${word}`)

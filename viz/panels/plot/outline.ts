@@ -4,6 +4,7 @@
  * the page's own table of the run's events and operations (`Run`). A lane is the row of one node or client, and a span
  * is a period in it with one role or status.
  */
+import { getOrAdd } from "../../../sim/data/maps.ts";
 import { buildFigure } from "../../../sim/explain/figure/build.ts";
 import {
   markOf,
@@ -33,8 +34,7 @@ const writeNotes = new WeakMap<Run, ReturnType<typeof writeNotesOf>>();
 
 /** The run's figure: the worker's if it built one, and otherwise an outline, which is cached. */
 export function figureIn(run: Run): RunFigure {
-  if (!outlines.has(run)) outlines.set(run, run.story.figure ?? outlineOf(run));
-  return outlines.get(run)!;
+  return getOrAdd(outlines, run, () => run.story.figure ?? outlineOf(run));
 }
 
 function outlineOf(run: Run): RunFigure {

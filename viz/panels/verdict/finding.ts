@@ -1,4 +1,5 @@
 /** Above the steps: a question with its answers, or an outage with its reported figures and its fix. */
+import { errorMessage } from "../../../sim/text/errors.ts";
 import { h, setText, withCode } from "../../dom.ts";
 import { Pool } from "../../edit/pool.ts";
 import {
@@ -72,7 +73,7 @@ async function secondRun({ link, run, closed }: View, actions: PageActions, comp
     compare.hidden = typeof second !== "object";
     return second ?? "";
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return errorMessage(error);
   } finally {
     pool.close();
   }

@@ -3,6 +3,7 @@
  * the event whose row gets the step's number. A small run shows all its events. A larger one shows the anchors and
  * their nearest causes, and the messages in between are folded into a summary line. Only the worker imports this.
  */
+import { increment } from "../../../sim/data/maps.ts";
 import { pathTo } from "../../../sim/explain/causes/causes.ts";
 import type { Step } from "../../../sim/explain/steps/index.ts";
 import type { Trace } from "../../../sim/trace/decode.ts";
@@ -87,7 +88,7 @@ export class StoryEvents {
   routineTypes(anchors: readonly (TraceEvent | undefined)[]): string[] {
     const counts = new Map<string, number>();
     for (const { name, node, peer } of this.#arrivals) {
-      if (Math.max(node, peer) < this.header.nodes.length) counts.set(name, (counts.get(name) ?? 0) + 1);
+      if (Math.max(node, peer) < this.header.nodes.length) increment(counts, name);
     }
 
     const least = Math.max(ROUTINE.count, ROUTINE.share * this.#arrivals.length);

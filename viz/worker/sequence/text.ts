@@ -1,4 +1,6 @@
 /** The small print of a sequence diagram: changes of state, and folded messages. Only the worker imports this. */
+import { increment } from "../../../sim/data/maps.ts";
+import { sumBy } from "../../../sim/data/sum.ts";
 import { fieldLabel } from "../../../sim/explain/names.ts";
 import type { StepChange } from "../../../sim/explain/steps/index.ts";
 import { withReadableTimes } from "../../../sim/explain/time-fields.ts";
@@ -20,9 +22,9 @@ export function foldText(arrivals: readonly Arrival[]): string {
   const lost = arrivals.filter(({ kind }) => kind === "drop").length;
   if (lost === 0 && arrivals.length < FEWEST_FOLDED) return "";
   const counts = new Map<string, number>();
-  for (const { name } of arrivals) counts.set(name, (counts.get(name) ?? 0) + 1);
+  for (const { name } of arrivals) increment(counts, name);
   const types = [...counts].toSorted((a, b) => b[1] - a[1]);
-  const others = types.splice(MOST_TYPES).reduce((sum, [, count]) => sum + count, 0);
+  const others = sumBy(types.splice(MOST_TYPES), ([, count]) => count);
   if (others > 0) types.push(["other", others]);
   const list = types.map(([name, count]) => `${formatCount(count)} ${name}`).join(", ");
   return `folded: ${list}${lost === 0 ? "" : ` (${formatCount(lost)} lost)`}`;

@@ -7,6 +7,7 @@
  * is in the project but left off the disk), or "" (it does not exist). The "flat" layout is that of `defineNode`, whose
  * disk has only packages and listed files.
  */
+import { getOrAdd } from "../../../data/maps.ts";
 import { withMachine } from "../../../platform/guard.ts";
 import type { BaseKind } from "../bridge.ts";
 import { builtin } from "../../../platform/machine.ts";
@@ -75,10 +76,9 @@ export class BaseFiles {
   read(path: string): Uint8Array {
     // `withMachine` allows access to the real clock. graceful-fs, which a user's tests may have loaded, reads it
     // whenever a file is closed.
-    const bytes =
-      this.#contents.get(path) ?? withMachine(() => builtin("fs").readFileSync(this.#layout.realOf(path) as string));
-    this.#contents.set(path, bytes);
-    return bytes;
+    return getOrAdd(this.#contents, path, () =>
+      withMachine(() => builtin("fs").readFileSync(this.#layout.realOf(path) as string)),
+    );
   }
 }
 

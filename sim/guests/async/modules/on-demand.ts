@@ -1,4 +1,5 @@
 /** Modules whose names are computed at run time. They are compiled on first use, once for all boots. */
+import { getOrAdd } from "../../../data/maps.ts";
 import { withMachine } from "../../../platform/guard.ts";
 import { InputError } from "../../../scenario/reading/diagnostics.ts";
 import { BUNDLE_FILE } from "../bridge.ts";
@@ -21,9 +22,7 @@ export class OnDemandModules {
   /** Takes and returns paths on the node's disk. Empty if there is no such module. */
   resolve(specifier: string, from: string, isImport: boolean): string {
     const key = JSON.stringify([specifier, from, isImport]);
-    const path = this.#paths.get(key) ?? withMachine(() => this.#resolve(specifier, from, isImport));
-    this.#paths.set(key, path);
-    return path;
+    return getOrAdd(this.#paths, key, () => withMachine(() => this.#resolve(specifier, from, isImport)));
   }
 
   #resolve(specifier: string, from: string, isImport: boolean): string {
@@ -37,9 +36,7 @@ export class OnDemandModules {
   /** The text of a `LoadBundle` that defines the module. */
   script(path: string): string {
     try {
-      const script = this.#scripts.get(path) ?? withMachine(() => this.#compile(path));
-      this.#scripts.set(path, script);
-      return script;
+      return getOrAdd(this.#scripts, path, () => withMachine(() => this.#compile(path)));
     } catch (error) {
       throw error instanceof InputError ? new SyntaxError(error.message) : error;
     }

@@ -5,6 +5,8 @@
  * Operations have Jepsen's form: `[["send", key, message]]` completes as `[["send", key, [offset, message]]]`, and
  * `[["poll"]]` as `[["poll", batches]]`. A consumer's `positions` hold the next offset to poll in each assigned log.
  */
+import { mapValues } from "../../../data/records.ts";
+import { maxOf } from "../../../data/sum.ts";
 import type { Operation, Value } from "../../../protocol.ts";
 import type { Body } from "../messages.ts";
 import { integer, ok, type Consumer, type FieldRule, type Next, type Workload } from "./workload.ts";
@@ -35,8 +37,8 @@ const withKeysRenamed = <Item>(
 ): { [key: string]: Item } => Object.fromEntries(Object.entries(table).map(([key, item]) => [rename(key), item]));
 
 function lastOffsets(batches: Batches): { [key: string]: number } {
-  const last = (batch: Batch): number => batch.reduce((highest, [offset]) => Math.max(highest, offset), -Infinity);
-  return Object.fromEntries(Object.entries(batches).map(([key, batch]) => [key, last(batch)]));
+  const last = (batch: Batch): number => maxOf(batch, ([offset]) => offset);
+  return mapValues(batches, (batch) => last(batch));
 }
 
 /** The non-empty batches of a `poll_ok`, by the history's keys. */

@@ -3,6 +3,8 @@
  * a real program's instance, which its supervisor keeps under a small id (`../native/snapshot`). To make room, the
  * least recently used are dropped, except those that the current run has used.
  */
+import { increment } from "../../../data/maps.ts";
+import { sumBy } from "../../../data/sum.ts";
 import { snapshotCounts } from "../../../run/snapshots.ts";
 import { builtin } from "../../../platform/machine.ts";
 import { ProgramError } from "../errors.ts";
@@ -38,10 +40,10 @@ export function beginRun(run: object): void {
 export const snapshotsOf = (supervisor: Supervisor): Snapshot[] =>
   [...snapshots].filter((stored) => stored.belongsTo(supervisor));
 
-export const storedBytes = (): number => [...snapshots].reduce((sum, stored) => sum + stored.bytes, 0);
+export const storedBytes = (): number => sumBy([...snapshots], (stored) => stored.bytes);
 
 function noteDeclined(reason: string): undefined {
-  snapshotCounts.declined.set(reason, (snapshotCounts.declined.get(reason) ?? 0) + 1);
+  increment(snapshotCounts.declined, reason);
 }
 
 /** Throws unless a step that was repeated, to catch up with a run, had its recorded result. */

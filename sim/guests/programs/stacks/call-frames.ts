@@ -7,6 +7,7 @@
  *
  * Not supported: DWARF expressions, rules that keep a register in another one, `DW_CFA_set_loc`, and 64-bit entries.
  */
+import { getOrAdd } from "../../../data/maps.ts";
 import type { Elf } from "./elf.ts";
 
 export interface FrameRules {
@@ -182,8 +183,7 @@ function findRules({ address, bytes }: Elf["frames"], target: number): FrameRule
     const distanceToCommon = bytes.readUInt32LE(at + 4);
     if (distanceToCommon === 0) continue;
     const commonAt = at + 4 - distanceToCommon;
-    const common = commonEntries.get(commonAt) ?? readCommonEntry(bytes, commonAt);
-    commonEntries.set(commonAt, common);
+    const common = getOrAdd(commonEntries, commonAt, () => readCommonEntry(bytes, commonAt));
 
     const cursor = new CallFrameBytes(bytes, at + 8);
     const base = common.encoding & PC_RELATIVE ? address + at + 8 : 0;

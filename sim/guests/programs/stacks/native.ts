@@ -4,6 +4,7 @@
  *
  * Frame pointers are not followed, so a stack ends at the first code without such information, such as a JIT's.
  */
+import { getOrAdd } from "../../../data/maps.ts";
 import { builtin } from "../../../platform/machine.ts";
 import { findIn } from "../search-path.ts";
 import { rulesAt } from "./call-frames.ts";
@@ -70,8 +71,7 @@ export class NativeStacks {
   }
 
   #elfAt(path: string): Elf | undefined {
-    if (!this.#files.has(path)) this.#files.set(path, readElf(path));
-    return this.#files.get(path);
+    return getOrAdd(this.#files, path, () => readElf(path));
   }
 
   /**

@@ -5,6 +5,7 @@
  * the candidates are the project's files with the same name whose text fits the frame. The one whose path ends most
  * like the frame's wins, and a tie finds nothing.
  */
+import { addTo, getOrAdd } from "../../../data/maps.ts";
 import type { Stack, StackFrame } from "../../../runtime/marks.ts";
 import { builtin } from "../../../platform/machine.ts";
 import { isBelow, statusOf } from "../search-path.ts";
@@ -53,7 +54,7 @@ function indexByFileName(project: string): Map<string, string[]> {
     try {
       for (const entry of builtin("fs").readdirSync(`${project}/${folder}`, { withFileTypes: true })) {
         count += 1;
-        if (entry.isFile()) index.set(entry.name, [...(index.get(entry.name) ?? []), folder + entry.name]);
+        if (entry.isFile()) addTo(index, entry.name, folder + entry.name);
         else if (entry.isDirectory() && !SKIPPED_FOLDER.test(entry.name)) folders.push(`${folder}${entry.name}/`);
       }
     } catch {
@@ -133,8 +134,7 @@ export class Project {
   }
 
   #read(path: string): string[] | undefined {
-    if (!this.#sources.has(path)) this.#sources.set(path, readSource(path));
-    return this.#sources.get(path);
+    return getOrAdd(this.#sources, path, () => readSource(path));
   }
 
   /** The project's files of that name whose text is accepted, those with the most similar path first. */

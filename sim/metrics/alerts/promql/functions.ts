@@ -1,4 +1,5 @@
 /** The supported PromQL functions, with their signatures. */
+import { getOrAdd, increment } from "../../../data/maps.ts";
 import { exp, ln } from "../../../kernel/math.ts";
 import { filterLabels, labelsOf, NAME, seriesKey, withLabels, withoutName, type Labels } from "../../series/labels.ts";
 import type { Sample } from "../../series/store.ts";
@@ -64,11 +65,9 @@ function histogramQuantile(q: number, vector: Vector): Vector {
     const le = sample.labels.get("le") ?? "none";
     const bound = /^\+?inf(inity)?$/i.test(le) ? Infinity : Number(le);
     if (Number.isNaN(bound)) continue;
-    const labels = withoutBound.get(sample.labels) ?? filterLabels(sample.labels, (name) => name !== "le");
-    withoutBound.set(sample.labels, labels);
-    const histogram = histograms.get(seriesKey(labels)) ?? { labels, buckets: new Map<number, number>() };
-    histograms.set(seriesKey(labels), histogram);
-    histogram.buckets.set(bound, (histogram.buckets.get(bound) ?? 0) + sample.value);
+    const labels = getOrAdd(withoutBound, sample.labels, () => filterLabels(sample.labels, (name) => name !== "le"));
+    const histogram = getOrAdd(histograms, seriesKey(labels), () => ({ labels, buckets: new Map<number, number>() }));
+    increment(histogram.buckets, bound, sample.value);
   }
   return [...histograms.values()].map(({ labels, buckets }) => ({
     labels: withoutName(labels),

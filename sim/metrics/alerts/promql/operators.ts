@@ -3,6 +3,7 @@
  * A `Grouping` selects labels: `by` and `on` keep the listed ones (`keeps`), while `without` and `ignoring` drop them.
  * Samples whose selected labels are equal are aggregated together, or matched with each other.
  */
+import { getOrAdd } from "../../../data/maps.ts";
 import { filterLabels, labelsOf, NAME, seriesKey, withLabels, withoutName, type Labels } from "../../series/labels.ts";
 import type { Sample } from "../../series/store.ts";
 import { EvaluationError, type Aggregate, type Binary, type Grouping } from "./ast.ts";
@@ -58,8 +59,9 @@ function groupOf(labels: Labels, grouping: Grouping, isMatching = false): Labels
     return name === NAME || (isMatching && isAlias(name, labels));
   };
 
-  const group = cache.get(labels) ?? filterLabels(labels, (name) => isKept(name, labels, grouping) && !isIgnored(name));
-  cache.set(labels, group);
+  const group = getOrAdd(cache, labels, () =>
+    filterLabels(labels, (name) => isKept(name, labels, grouping) && !isIgnored(name)),
+  );
   groupCache.set(grouping, cache);
   return group;
 }
@@ -68,8 +70,7 @@ function groupsOf(vector: Vector, grouping: Grouping): { labels: Labels; samples
   const byKey = new Map<string, { labels: Labels; samples: Sample[] }>();
   for (const sample of vector) {
     const labels = groupOf(sample.labels, grouping);
-    const group = byKey.get(seriesKey(labels)) ?? { labels, samples: [] };
-    byKey.set(seriesKey(labels), group);
+    const group = getOrAdd(byKey, seriesKey(labels), () => ({ labels, samples: [] }));
     group.samples.push(sample);
   }
   return [...byKey.values()];

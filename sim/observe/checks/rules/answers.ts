@@ -2,6 +2,7 @@
  * Checks that operations completed. A run in which no client was served would pass even if the protocol did nothing.
  */
 import { weigh } from "../../../check/evidence.ts";
+import { sumBy } from "../../../data/sum.ts";
 import { byCount, countOf, formatCount, listOf } from "../../../explain/index.ts";
 import { metricInfo, type MetricValues } from "../../../metrics/index.ts";
 import type { Tally } from "../../../metrics/operations.ts";
@@ -89,8 +90,8 @@ function expectsNoService([expectation, { verdict, harm }]: Judged, completed: n
 
 function whatClientsGot(invoked: number, failed: number, tallies: readonly Tally[]): string {
   if (invoked === 0) return "No client invoked an operation.";
-  const timedOut = tallies.reduce((sum, tally) => sum + tally.timedOut, 0);
-  const unknown = tallies.reduce((sum, tally) => sum + tally.unknown, 0);
+  const timedOut = sumBy(tallies, (tally) => tally.timedOut);
+  const unknown = sumBy(tallies, (tally) => tally.unknown);
   const pending = invoked - failed - timedOut - unknown;
   const countText = (count: number, text: string): string[] => (count > 0 ? [`${formatCount(count)} ${text}`] : []);
   const parts = [

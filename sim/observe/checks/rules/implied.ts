@@ -1,6 +1,7 @@
 /** Skips the check of a consistency level if the run also checks a stronger one, and that passes. */
 import { implies } from "../../../check/lattice.ts";
 import type { Verdict } from "../../../check/verdict.ts";
+import { getOrAdd } from "../../../data/maps.ts";
 
 /** Checks each of a run's levels at most once. */
 export class LevelVerdicts {
@@ -14,11 +15,7 @@ export class LevelVerdicts {
   }
 
   of(level: string): Verdict {
-    const known = this.#verdicts.get(level);
-    if (known !== undefined) return known;
-    const verdict = this.#implied(level) ?? this.#judge(level);
-    this.#verdicts.set(level, verdict);
-    return verdict;
+    return getOrAdd(this.#verdicts, level, () => this.#implied(level) ?? this.#judge(level));
   }
 
   #implied(level: string): Verdict | undefined {

@@ -14,6 +14,7 @@
  */
 import type { HistoryEvent } from "../../../check/history.ts";
 import type { Verdict, VerdictKind } from "../../../check/verdict.ts";
+import { sumBy } from "../../../data/sum.ts";
 import { ms, seconds } from "../../../kernel/time.ts";
 import { isReadOnly } from "../../../metrics/operations.ts";
 import { endedAs, type WorkBalance } from "../../../metrics/work/balance.ts";
@@ -178,10 +179,7 @@ export class InterimChecks implements TraceSink {
   /** `lost` includes earlier losses that the replicas do not show now. A missing write is unknown until recovery. */
   loss(): { readonly verdict: VerdictKind; readonly lost: number; readonly missing: number | null } {
     const missing = this.missingWrites();
-    const earlier = this.milestones.reduce(
-      (sum, milestone) => sum + (milestone.type === "lost" ? milestone.count : 0),
-      0,
-    );
+    const earlier = sumBy(this.milestones, (milestone) => (milestone.type === "lost" ? milestone.count : 0));
     const lost = Math.max(earlier, missing && this.hasRecovered ? missing : 0);
 
     if (lost > 0) return { verdict: "fail", lost, missing };

@@ -2,6 +2,7 @@
  * The check `converged` measures from the end of the last write. `LastWrite` finds that time during a run, and
  * `comparedFromNs` estimates beforehand how early the replicas must be compared so as not to miss it.
  */
+import { sumBy } from "../../../data/sum.ts";
 import { seconds } from "../../../kernel/time.ts";
 import { isReadOnly } from "../../../metrics/operations.ts";
 import type { TraceEvent, TraceSink } from "../../../trace/event.ts";
@@ -84,7 +85,7 @@ function beforeLastWriteNs({ clients, script, rate, bursts, operations, until }:
   if (clients === 0) return 0;
   if (script !== undefined) return script.findLast(({ f }) => !isReadOnly(f))?.at ?? 0;
   if (typeof rate !== "number") return 0;
-  const weightOf = (mix: typeof operations): number => mix.reduce((sum, { weight }) => sum + weight, 0);
+  const weightOf = (mix: typeof operations): number => sumBy(mix, ({ weight }) => weight);
   const writeShare = weightOf(operations.filter(({ f }) => !isReadOnly(f))) / weightOf(operations);
   const writesPerSecond = Math.min(rate, bursts?.rate ?? rate) * writeShare;
   // Random arrivals almost certainly include a write in the last `EMPTY_INTERVALS` mean intervals.

@@ -8,6 +8,7 @@
  * A row is an operation's index in the run's log. A "declared" reason is a sentence derived from the cluster's state,
  * which says more than what happened to the messages.
  */
+import { maxOf } from "../../../data/sum.ts";
 import type { CausalTrace } from "../../../explain/causes/trace.ts";
 import { causeOfElections, causeOfOperations } from "../../../explain/causes/waits.ts";
 import type { Period } from "../../../explain/figure/model.ts";
@@ -47,7 +48,7 @@ export function explainDisruption({ disruption, rows }: Disrupted, run: Run, tra
 
   const { log } = reasonsOf(run);
   const failedRows = failedAmong(rows, run);
-  const lastEndNs = rows.reduce((latestNs, row) => Math.max(latestNs, log.endsNs[row]!), disruption.untilNs);
+  const lastEndNs = maxOf(rows, (row) => log.endsNs[row]!, disruption.untilNs);
   const unserved = { disruption, rows, failedRows, lastEndNs };
 
   const found = findReason(unserved, run);

@@ -1,5 +1,6 @@
 /** Collects the phases of one gap. */
 import { equal } from "../../../data/equal.ts";
+import { increment } from "../../../data/maps.ts";
 import type { GapCause, GapPhase } from "../../../metrics/leader-gap.ts";
 
 const MOST_PHASES = 6;
@@ -60,7 +61,7 @@ export class Phases {
     campaign?.candidates.add(node);
     if (campaign === undefined || election === undefined) return;
     campaign.started += 1;
-    if (election.term !== undefined) campaign.rivals.set(election.term, (campaign.rivals.get(election.term) ?? 0) + 1);
+    if (election.term !== undefined) increment(campaign.rivals, election.term);
   }
 
   deny(

@@ -3,6 +3,7 @@
  * A period begins at a fault's end, and lasts until the first reading at which the replica lacks none of the writes that
  * were acknowledged by then. A `CatchUpTimer` turns the periods into times.
  */
+import { addTo } from "../../../data/maps.ts";
 import { CatchUpTimer, type CatchUp } from "../../../record/copies/catch-up.ts";
 import type { Mark } from "./reader.ts";
 
@@ -29,8 +30,7 @@ export class SampledWaits {
     this.#timers.set(atNs, timer);
 
     for (const [replica, writes] of behind) {
-      if (!this.#open.has(replica)) this.#open.set(replica, []);
-      this.#open.get(replica)!.push({ timer, writes, countMissing });
+      addTo(this.#open, replica, { timer, writes, countMissing });
     }
   }
 

@@ -10,6 +10,7 @@
 import { Log } from "../../../data/log.ts";
 import { PassingMap } from "../../../data/passing-map.ts";
 import { SortedMap } from "../../../data/sorted-map.ts";
+import { minOf } from "../../../data/sum.ts";
 import { isReadOnly } from "../../../metrics/operations.ts";
 import type { TraceEvent } from "../../../trace/event.ts";
 import type { Run } from "../../../run/run.ts";
@@ -168,7 +169,7 @@ export class ValueReader implements ReplicaReader {
   /** Returns a test of whether an entry reflects a write of the backlog. Undefined if no writes explain the entry. */
   #interpret(key: string, entry: unknown, backlog: readonly Write[], version?: number): Reflects | undefined {
     const writes = this.#writesByKey.get(key)!;
-    const oldest = backlog.reduce((earliest, { invoked }) => Math.min(earliest, invoked), Infinity);
+    const oldest = minOf(backlog, ({ invoked }) => invoked);
 
     // An entry is a record with the value and its version, or else the value itself.
     const valueField = this.#run.scenario.protocol.drawn?.replicas?.value ?? "value";

@@ -7,6 +7,8 @@ import { briefOf } from "../../../check/worded.ts";
 import type { Brief } from "../../../check/verdict.ts";
 import { say } from "../../../check/sentence.ts";
 import { Words } from "../../../check/words.ts";
+import { addTo } from "../../../data/maps.ts";
+import { capitalized } from "../../../text/capitalized.ts";
 import { EventLookup, type Searchable } from "../../../trace/lookup.ts";
 import { HistoryLog } from "../../../run/logs.ts";
 
@@ -84,7 +86,7 @@ export function missedWrite(
       return {
         event: read.returnEvent,
         invocations: [seen!, missed, read].map(({ invokeEvent }) => invokeEvent),
-        message: `${capital(String(detail))}.`,
+        message: `${capitalized(String(detail))}.`,
         brief: briefOf(detail, [missed, read]),
         key: read.key,
       };
@@ -96,11 +98,7 @@ export function missedWrite(
 function byKey(operations: readonly Operation[]): Map<string, Operation[]> {
   const groups = new Map<string, Operation[]>();
   for (const operation of operations) {
-    const group = groups.get(operation.key);
-    if (group === undefined) groups.set(operation.key, [operation]);
-    else group.push(operation);
+    addTo(groups, operation.key, operation);
   }
   return groups;
 }
-
-const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

@@ -8,6 +8,7 @@
  * For example, n1 and n2 are partitioned, and acknowledge x = 1 at timestamp 10 and x = 2 at timestamp 12. After the
  * partition, replication replaces 10 with 12 on n1. The second write had not seen the first, so x = 1 was discarded.
  */
+import { getOrAdd } from "../../../data/maps.ts";
 import { isReadOnly } from "../../../metrics/operations.ts";
 import { VERSION, type Annotation, type TraceEvent, type TraceSink } from "../../../trace/event.ts";
 
@@ -149,11 +150,7 @@ export class TimestampConflicts implements TraceSink {
   }
 
   #ensureVersion(key: string, timestamp: number): Version {
-    if (!this.#versions.has(key)) this.#versions.set(key, new Map());
-    const versions = this.#versions.get(key)!;
-    if (!versions.has(timestamp)) {
-      versions.set(timestamp, { acknowledged: [], firstAckEvent: Infinity, isOverwritten: false });
-    }
-    return versions.get(timestamp)!;
+    const versions = getOrAdd(this.#versions, key, () => new Map());
+    return getOrAdd(versions, timestamp, () => ({ acknowledged: [], firstAckEvent: Infinity, isOverwritten: false }));
   }
 }

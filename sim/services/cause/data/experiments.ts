@@ -15,6 +15,8 @@
  * `treeOf` is a work with all that it requested from services, and `ancestryOf` is the chain of works that requested
  * it.
  */
+import { getOrAdd } from "../../../data/maps.ts";
+import { maxOf } from "../../../data/sum.ts";
 import type { PatternName, Experiment } from "../../../explain/data/story.ts";
 import { endpointName } from "../../../explain/names.ts";
 import { itemOf, overlaps, writesOf, type Exchange, type Work, type Fault } from "../../../explain/data/exchange.ts";
@@ -125,7 +127,7 @@ function postponing(faults: readonly Fault[], work: Work, focus: Focus): Trial[]
 
   const firstNs = Math.min(...faults.map(({ from }) => from.timeNs));
   const soonNs = Math.max(0, work.start.timeNs - firstNs) + usualLengthOf(work, focus);
-  const lastStartNs = focus.writers.reduce((last, writer) => Math.max(last, writer.start.timeNs), 0);
+  const lastStartNs = maxOf(focus.writers, (writer) => writer.start.timeNs, 0);
   const lateNs = lastStartNs - firstNs + USUAL_LENGTH_NS;
 
   const delaysNs = lateNs > soonNs ? [soonNs, lateNs] : [soonNs];
@@ -371,8 +373,7 @@ export class Trials {
   /** The first candidate for which a trial passes. Later ones are not tested. */
   firstPassed(candidates: readonly Match[]): PassedTrial | undefined {
     for (const match of candidates) {
-      const verdict = this.#verdicts.get(match) ?? this.#test(match);
-      this.#verdicts.set(match, verdict);
+      const verdict = getOrAdd(this.#verdicts, match, () => this.#test(match));
       if (typeof verdict === "object") return verdict;
     }
     return undefined;

@@ -9,6 +9,7 @@
  * that it sent, with the reply, and its `shape` is its text without the values. A token is a word or number. An
  * identifier is a token with a digit, other than a number of up to three digits.
  */
+import { sumBy } from "../../../data/sum.ts";
 import { isWrite, itemOf, type Access, type Exchange, type Work } from "../../../explain/data/exchange.ts";
 import { payloadOf } from "./batches.ts";
 import { serviceOf, type Recording } from "./recorder.ts";
@@ -238,7 +239,7 @@ export class Focus {
   /** The sum of the weights of the clues that any of the works sent or received. */
   relevanceOf(...works: Work[]): number {
     const has = (token: string): boolean => works.some((work) => this.#tokensOf(work).has(token));
-    return [...this.#clues].reduce((sum, [token, weight]) => sum + (has(token) ? weight : 0), 0);
+    return sumBy([...this.#clues], ([token, weight]) => (has(token) ? weight : 0));
   }
 
   /** Whether the exchange sends or receives a clue that weighs at least 1. */

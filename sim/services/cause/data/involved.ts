@@ -1,4 +1,5 @@
 /** The calls of the test and the faults that a failed assertion is about, so that shrinking can try those first. */
+import { maxOf } from "../../../data/sum.ts";
 import { endpointName } from "../../../explain/names.ts";
 import { itemOf, writesOf, type Work } from "../../../explain/data/exchange.ts";
 import { ancestryOf, Focus, treeOf, type FailedAssertion } from "./focus.ts";
@@ -30,7 +31,7 @@ function callsBehind(works: readonly Work[], focus: Focus): Work[] {
   const inputs = new Set(jobs.flatMap(({ exchanges }) => exchanges.flatMap(({ accesses }) => accesses.map(itemOf))));
   const feeds = (work: Work): boolean => work.exchanges.flatMap(writesOf).some((write) => inputs.has(itemOf(write)));
 
-  const lastNs = jobs.reduce((last, { start, end }) => Math.max(last, (end ?? start).timeNs), -1);
+  const lastNs = maxOf(jobs, ({ start, end }) => (end ?? start).timeNs, -1);
   const earlier = focus.works.filter(({ kind, start }) => kind === "call" && start.timeNs <= lastNs);
   const feeding = earlier.filter((call) => treeOf(call).some(feeds) && focus.mayConcern(...treeOf(call)));
   return [...new Set([...roots, ...feeding])].filter(({ kind }) => kind === "call");

@@ -16,6 +16,7 @@
  *
  * Nodes are numbered with the services' instances first, so an index of `names.nodes.length` or more is the test's.
  */
+import { increment } from "../../../data/maps.ts";
 import type { TraceEvent, TraceSink } from "../../../trace/event.ts";
 import { lostFileOf } from "../../../trace/lost-files.ts";
 import { ELECTED } from "../../../trace/service-names.ts";
@@ -291,7 +292,7 @@ export class DataRecorder implements TraceSink {
 
   /** The task of a client's next call, such as `c1#3`. */
   #nextTask(name: string): string {
-    this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
+    increment(this.#counts, name);
     return `${name}#${this.#counts.get(name)}`;
   }
 

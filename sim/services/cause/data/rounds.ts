@@ -3,6 +3,7 @@
  * starts at each request for messages, or else at the loop's head: the first step that recurs. The steps `connect,
  * poll, update, poll` become the rounds `connect`, `poll, update` and `poll`.
  */
+import { increment } from "../../../data/maps.ts";
 import type { Exchange, Work } from "../../../explain/data/exchange.ts";
 import { isReceive } from "../../../wire/operation.ts";
 import { jobsOfBatch } from "./batches.ts";
@@ -26,7 +27,7 @@ const isSetUp = ({ accesses, protocol }: Exchange): boolean => accesses.length =
 /** The key of the loop's head: the first step that occurs at least `minCount` times. */
 function headOf(exchanges: readonly Exchange[], minCount: number): string | undefined {
   const counts = new Map<string, number>();
-  for (const step of exchanges) if (!isSetUp(step)) counts.set(keyOf(step), (counts.get(keyOf(step)) ?? 0) + 1);
+  for (const step of exchanges) if (!isSetUp(step)) increment(counts, keyOf(step));
   return [...counts].find(([, count]) => count >= minCount)?.[0];
 }
 

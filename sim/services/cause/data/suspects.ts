@@ -9,6 +9,7 @@
  * (column) there. Its steps are exchanges: requests that it sent, with their replies. The `Focus` has what the
  * assertion read. The reader is the work whose result failed the assertion. The entry point is `suspectsOf`.
  */
+import { maxOf } from "../../../data/sum.ts";
 import { endpointName } from "../../../explain/names.ts";
 import {
   isWrite,
@@ -53,10 +54,7 @@ export function spanOf(work: Work): readonly [number, number] {
       end ?? abandoned ?? interruption,
       ...exchanges.flatMap(({ sent, replied, received }) => [sent, replied, received]),
     ];
-    spans.set(work, [
-      start.timeNs,
-      moments.reduce((last, moment) => Math.max(last, moment?.timeNs ?? 0), start.timeNs),
-    ]);
+    spans.set(work, [start.timeNs, maxOf(moments, (moment) => moment?.timeNs ?? 0, start.timeNs)]);
   }
   return spans.get(work) as readonly [number, number];
 }

@@ -8,6 +8,7 @@
  * of an INSERT, and its `values` has the constants that a SET assigns. A `shape` is the statement without its
  * values.
  */
+import { filterEntries } from "../../../data/records.ts";
 import { overlaps, writesOf, type Access, type Exchange } from "../../../explain/data/exchange.ts";
 import type { Fit, ReadMatcher } from "./fit.ts";
 
@@ -28,7 +29,7 @@ const assignedBy = ({ shape }: Exchange): string[] =>
 /** Drops the conditions on assigned columns. In `SET n = 6 WHERE id = 1 AND n = 5`, only `id` identifies the row. */
 const withKeyOnly = (access: Access, assigned: readonly string[]): Access => ({
   ...access,
-  where: Object.fromEntries(Object.entries(access.where).filter(([column]) => !assigned.includes(column))),
+  where: filterEntries(access.where, (column) => !assigned.includes(column)),
 });
 
 const hasSameColumns = (a: Cells, b: Cells): boolean =>

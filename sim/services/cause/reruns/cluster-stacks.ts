@@ -5,6 +5,7 @@
  *
  * A thread's place is where its stack is in the user's code (`placeOf`). It is "" if the stack has no such frame.
  */
+import { groupBy } from "../../../data/group-by.ts";
 import { rerun, type Run } from "../../../run/run.ts";
 import { EXPLAINING } from "../../../run/snapshots.ts";
 import type { ThreadFrames } from "../../../runtime/marks.ts";
@@ -60,8 +61,7 @@ function waitingThreads(original: Run, instances: readonly string[], atNs: numbe
 
 /** The smallest groups of threads that wait at one place, and the largest. */
 function groupsOf(node: string, threads: readonly ThreadFrames[], atNs: number): WaitingThreads[] {
-  const byPlace = new Map<string, ThreadFrames[]>();
-  for (const thread of threads) byPlace.set(placeOf(thread), [...(byPlace.get(placeOf(thread)) ?? []), thread]);
+  const byPlace = groupBy(threads, (thread) => placeOf(thread));
 
   // A few threads that hold a lock explain more than the many that wait for it.
   const groups = [...byPlace.values()].toSorted((a, b) => a.length - b.length);

@@ -6,6 +6,7 @@
  * A place is a thread's stack in the user's code (the frames with `isOwn`). The result goes into the story, the diagram
  * that explains the failure. That has a lane (a column) for each request, and a `stuck` step for each that hangs.
  */
+import { groupBy } from "../../../data/group-by.ts";
 import { ESSENTIAL, type DataStep, type DataStory } from "../../../explain/data/story.ts";
 import { rerun, type Run } from "../../../run/run.ts";
 import type { ThreadFrames } from "../../../runtime/marks.ts";
@@ -78,8 +79,7 @@ export function withStuckThreads(story: DataStory, original: Run) {
     return located(step, servingThread);
   });
 
-  const groups = new Map<string, ThreadFrames[]>();
-  for (const thread of unassigned) groups.set(placeOf(thread), [...(groups.get(placeOf(thread)) ?? []), thread]);
+  const groups = groupBy([...unassigned], placeOf);
   // Show the smallest groups first: the one thread that holds a lock says more than the many that wait for it.
   const added = [...groups.values()]
     .toSorted((a, b) => a.length - b.length)

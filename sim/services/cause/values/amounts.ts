@@ -7,6 +7,7 @@
  * in `select sum ( n ) from t`, which the regular expressions here rely on. An `Exchange` is a request with its reply,
  * and an `Access` is its use of one table, key or service.
  */
+import { sumBy } from "../../../data/sum.ts";
 import { itemOf, writesOf, type Access, type Exchange } from "../../../explain/data/exchange.ts";
 
 /** A number in the result of a read. */
@@ -102,7 +103,7 @@ function inferredAmount(write: Exchange, { rerunValue, rerunWrites }: Quantity):
   const alike = rerunWrites.filter(({ shape }) => shape === write.shape).map(numbersIn);
   if (alike.length === rerunValue) return 1;
 
-  const totalAt = (index: number): number => alike.reduce((sum, numbers) => sum + (numbers[index] ?? NaN), 0);
+  const totalAt = (index: number): number => sumBy(alike, (numbers) => numbers[index] ?? NaN);
   return numbersIn(write).find((_, index) => totalAt(index) === rerunValue);
 }
 

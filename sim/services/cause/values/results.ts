@@ -8,6 +8,7 @@
  * For example, the rerun completed two more deposits of at most 10 each. A balance that is 15 too low is then doubtful,
  * and one that is 25 too low is wrong. The entry point is `differencesIn`.
  */
+import { maxOf } from "../../../data/sum.ts";
 import type { Difference } from "../../../explain/data/differences.ts";
 import type { Access, Exchange } from "../../../explain/data/exchange.ts";
 import { abridge } from "../../../wire/bytes.ts";
@@ -71,8 +72,8 @@ function isBeyondCalls(excess: number, quantity: Quantity, { passed, fewerCalls,
   // The average number of such writes in one call.
   const perCall = Math.ceil(amounts.length / Math.max(1, passed.succeededCalls));
   // The most that one write can move the number, in the direction of the excess and against it.
-  const along = amounts.reduce((most, amount) => Math.max(most, amount * Math.sign(excess)), 0);
-  const against = amounts.reduce((most, amount) => Math.max(most, -amount * Math.sign(excess)), 0);
+  const along = maxOf(amounts, (amount) => amount * Math.sign(excess), 0);
+  const against = maxOf(amounts, (amount) => -amount * Math.sign(excess), 0);
   return Math.abs(excess) > perCall * (moreCalls * along + fewerCalls * against);
 }
 

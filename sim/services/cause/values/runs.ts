@@ -1,4 +1,5 @@
 /** What a comparison must know of a run besides the test's reads: its writes, and which of its calls succeeded. */
+import { increment } from "../../../data/maps.ts";
 import { writesOf, type Exchange, type Work } from "../../../explain/data/exchange.ts";
 import { ancestryOf, tokensOf } from "../data/focus.ts";
 import { hasGoneWrong } from "../data/suspects.ts";
@@ -23,7 +24,7 @@ export function includesValue(tokens: ReadonlySet<string>, value: string): boole
 
 export function countsOf(values: readonly string[]): Map<string, number> {
   const counts = new Map<string, number>();
-  for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
+  for (const value of values) increment(counts, value);
   return counts;
 }
 

@@ -8,6 +8,7 @@
  * `/app/db/schema.sql`, which the simulated program sees. `context` is the folder of the Docker build.
  */
 import { dirname, join, posix } from "node:path";
+import { filterEntries } from "../../../data/records.ts";
 import { isFile, isFolder } from "../files.ts";
 import { envFileVariables } from "../project.ts";
 import { fieldsOf, type Variables } from "../values.ts";
@@ -121,9 +122,7 @@ function withoutWatcher(words: readonly string[]): readonly string[] {
  */
 function correctionsOf({ service, envFiles }: Container): Variables {
   const asNode: Variables = Object.assign({}, ...envFiles.filter(isFile).map(readEnvFile));
-  return Object.fromEntries(
-    Object.entries(envFileVariables(service)).filter(([name, value]) => asNode[name] !== value),
-  );
+  return filterEntries(envFileVariables(service), (name, value) => asNode[name] !== value);
 }
 
 /** A shell line that runs `words` in `folder`. For `sh -c SCRIPT`, it is the script itself. */

@@ -3,6 +3,7 @@
  * A `Doubt` is a sign that a command failed although it exited with 0, such as output that mentions a failure or
  * skipped tests. It does not fail the command.
  */
+import { sumBy } from "../../../data/sum.ts";
 import { countOf } from "../../../text/units.ts";
 import type { Doubt } from "../../../runtime/assertions.ts";
 import type { UserError } from "../../../runtime/process.ts";
@@ -122,7 +123,7 @@ export function outcomeOf(command: Command, ending: Omit<Ending, "hasSent">, tra
   if (exit === undefined) return { error: { message: `${name} was killed`, stack: "" }, tests: undefined };
 
   const reports = reportsOf(ending);
-  const tests = reports.length === 0 ? undefined : reports.reduce((sum, report) => sum + report.tests, 0);
+  const tests = reports.length === 0 ? undefined : sumBy(reports, (report) => report.tests);
   const isSuccess = exit.ending.type === "exit" && exit.ending.code === 0;
   const failed = reports.flatMap(({ failures }) => failures);
   // After an exit with 0, ignore a failure if a retry of the same test passed.

@@ -7,6 +7,8 @@
  */
 import type { Outcome } from "../../../campaign/jobs/job.ts";
 import type { RunProfiler } from "../../../campaign/subject.ts";
+import { getOrAdd } from "../../../data/maps.ts";
+import { maxOf } from "../../../data/sum.ts";
 import type { ProtocolTimer } from "../../../explain/remarks/checks.ts";
 import { hasEffect } from "../../../faults/kinds.ts";
 import { ms, seconds } from "../../../kernel/time.ts";
@@ -81,9 +83,11 @@ function periodsIn(requests: readonly RequestRecord[], endNs: number): Map<strin
 
 /** Only shutdowns, freezes and partitions count: a slow link or disk lets no lease expire. */
 const longestOutageNs = ({ faults }: RunResult): number =>
-  faults
-    .filter(({ did, fault }) => did && hasEffect(fault, "shutdown", "freeze", "partition"))
-    .reduce((longestNs, { fromNs, untilNs }) => Math.max(longestNs, (untilNs ?? fromNs) - fromNs), 0);
+  maxOf(
+    faults.filter(({ did, fault }) => did && hasEffect(fault, "shutdown", "freeze", "partition")),
+    ({ fromNs, untilNs }) => (untilNs ?? fromNs) - fromNs,
+    0,
+  );
 
 export class Profiler implements RunProfiler {
   readonly takesAnnotations = false;
@@ -98,11 +102,7 @@ export class Profiler implements RunProfiler {
   event({ time, operation, kind, name }: TraceEvent): void {
     if (operation >= 0) return;
     const second = Math.floor(time / SECOND_NS);
-    let counts = this.#background.get(second);
-    if (counts === undefined) {
-      counts = { events: 0, wakeUps: 0 };
-      this.#background.set(second, counts);
-    }
+    const counts = getOrAdd(this.#background, second, () => ({ events: 0, wakeUps: 0 }));
     counts.events += 1;
     if (kind === "timer" && WAKE_UPS.includes(name)) counts.wakeUps += 1;
   }

@@ -4,6 +4,7 @@
  *
  * `replicaLag` runs no replica. After a crash, it discards the most recent writes from the append-only file.
  */
+import { filterEntries } from "../../../data/records.ts";
 import { readValue } from "../../../wire/redis/values.ts";
 import { seconds } from "../../../protocol.ts";
 import { SENTINEL_SETTINGS, type RedisSpec } from "../../../scenario/services/servers.ts";
@@ -96,9 +97,7 @@ const settingText = (value: unknown): string =>
 /** With `replicaLag`, a crash is a failover to a replica that lags by so much. */
 export function redisEngine(spec: RedisSpec): Engine {
   const { replicaLag: replicaLagNs, replicas = 0, cluster } = spec;
-  const settings = Object.fromEntries(
-    Object.entries(spec.settings ?? {}).filter(([name]) => !isForSentinels(name) || !spec.sentinels),
-  );
+  const settings = filterEntries(spec.settings ?? {}, (name) => !isForSentinels(name) || !spec.sentinels);
   const isReplicated = replicas > 0 || cluster !== undefined;
   refuseSettings(settings, RESERVED);
 

@@ -12,6 +12,7 @@
  * `focus.writes` says that a step writes data that the assertion read, and `focus.mentions` that a value is in the
  * assertion's message. A step's `handler` is the work that served it.
  */
+import { addTo } from "../../../../data/maps.ts";
 import { writesOf, type Exchange, type Work } from "../../../../explain/data/exchange.ts";
 import { shortPath } from "../files.ts";
 import { ancestryOf, treeOf, type Focus } from "../focus.ts";
@@ -189,9 +190,7 @@ export function* duplicates(works: readonly Work[], focus: Focus): Generator<Mat
   for (const write of writes) {
     for (const token of focus.identifiersOf(write.work)) {
       const key = `${token} ${write.shape}`;
-      const group = groups.get(key) ?? [];
-      group.push(write);
-      groups.set(key, group);
+      addTo(groups, key, write);
     }
   }
 
