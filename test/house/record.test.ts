@@ -21,7 +21,7 @@ test("only the listed files read the event faultEnd", () => {
       sim/explain/list/nodes sim/export/jepsen sim/export/logs/lines sim/export/perfetto
       sim/record/faults sim/observe/architecture/change-journal sim/observe/checks/rules/interim sim/observe/cluster/leader-gaps/watch
       sim/observe/replicas/lost-writes/missed-write sim/observe/clients/impact sim/services/cause/data/recorder sim/services/debug/rerun
-      sim/trace/event sim/trace/gist sim/trace/state sim/world/event sim/world/faults/schedule sim/world/world
+      sim/trace/event sim/trace/gist sim/world/event sim/world/faults/schedule sim/world/world
       viz/live/worker/explainer viz/overviews/requests viz/panels/eventContents
       viz/worker/sequence/of-trace
   `),

@@ -85,8 +85,7 @@ function summaryJson(summary: object, isDuration: boolean): { [figure: string]: 
     if (figure === "difference" || figure === "pooled") json[figure] = summaryJson(value as object, isDuration);
     else if (figure === "differences") {
       json[figure] = mapValues(value as object, (one) => one && summaryJson(one as Difference, isDuration));
-    }
-    else if (COUNTS.has(figure) || !isDuration) json[figure] = value;
+    } else if (COUNTS.has(figure) || !isDuration) json[figure] = value;
     else json[`${figure}Ns`] = rounded(value);
   }
   return json;
