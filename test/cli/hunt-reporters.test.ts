@@ -6,7 +6,7 @@ import { formatJunit } from "../../sim/cli/hunt/junit.ts";
 import { huntSettings } from "../../sim/cli/hunt/options.ts";
 import { withPipedProgress } from "../../sim/cli/hunt/piped-progress.ts";
 import { formatHunt, summaryLine } from "../../sim/cli/hunt/report.ts";
-import { entriesOfRuns } from "../../sim/campaign/tally/entries.ts";
+import { entriesOfRuns } from "../../sim/app/hunt/ledger.ts";
 import type { HuntFailure, HuntResult } from "../../sim/app/hunt/result.ts";
 import { paintFor, type Terminal } from "../../sim/cli/output/terminal.ts";
 import { remark } from "../../sim/explain/remarks/remark.ts";

@@ -57,6 +57,7 @@ test("only a job turns a seed into an outcome, and only one function writes a fa
   expect(using(/\brunScenario\((seed|\{ \.\.\.seed)/)).toEqual([
     // It only checks that a run repeats.
     "sim/app/property/search.ts",
+    "sim/campaign/jobs/outcome.ts",
     "sim/campaign/jobs/own-run.ts",
     "sim/campaign/search/run-proposal.ts",
   ]);
@@ -68,6 +69,7 @@ test("proposers run nothing, and only the scheduler and the confirmation run the
     "sim/campaign/search/confirm/overload.ts",
     "sim/campaign/search/confirm/real-timing.ts",
     "sim/campaign/search/enough-time.ts",
+    "sim/campaign/search/run-proposal.ts",
     "sim/campaign/search/scheduler.ts",
   ]);
 });

@@ -136,8 +136,8 @@ test("a violation that the simulator does not reproduce is a note", () => {
   const broken = meansOf(leaseOf(true));
   const correct = meansOf(leaseOf(false));
   const run = ({ scenario }: any) => correct.run(correct.load(scenario().source));
-  // The first slice.
-  const seed = { ...broken, job: { index: 1, seed: 2 } };
+  // The first slice in breadth that has its full steps.
+  const seed = { ...broken, job: { index: 16, seed: 17 } };
   const [{ counted, remarks }] = drained(plainWalks.propose({ seed, ownRun: { ...NOTHING, events: 1e6 } }), run) as any;
   expect(counted).toBeUndefined();
   expect(remarks).toContainEqual(expect.objectContaining({ kind: "walks.unconfirmed", subject: "one holder" }));

@@ -7,7 +7,7 @@ import { protocols } from "../../protocols/index.ts";
 import type { CampaignPlan, Outcome } from "../../sim/campaign/jobs/job.ts";
 import { runJob } from "../../sim/campaign/jobs/run-job.ts";
 import { Tally } from "../../sim/campaign/hunt/tally.ts";
-import { entriesOfRuns } from "../../sim/campaign/tally/entries.ts";
+import { entriesOfRuns } from "../../sim/app/hunt/ledger.ts";
 import { verdictOfLedger } from "../../sim/campaign/tally/ledger.ts";
 import { whyUntested } from "../../sim/app/hunt/diagnostics.ts";
 import { askingFor, cameAgain, remainsIn, troubleOf } from "../../sim/campaign/hunt/trouble.ts";

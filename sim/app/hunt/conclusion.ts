@@ -14,14 +14,8 @@ import { settingsRemarks } from "../../observe/setup/settings.ts";
 import { ignoredActions } from "../../services/hunt/actions.ts";
 import { unreachedTimers, untriedFaults } from "../../services/hunt/untried.ts";
 import type { HuntCampaign } from "./campaign.node.ts";
-import {
-  choosesChecks,
-  entriesOfRuns,
-  ledgerFields,
-  type Entry,
-  type RecordedHunt,
-  nothingToCheck,
-} from "../../campaign/tally/entries.ts";
+import { choosesChecks, entriesOfRuns, ledgerFields, type RecordedHunt, nothingToCheck } from "./ledger.ts";
+import type { Entry } from "../../campaign/tally/entries.ts";
 import { huntRemarkFields } from "./remarks.ts";
 import type { PlannedHunt } from "./scenario-plan.ts";
 

@@ -36,8 +36,8 @@ function proposersOf(hunt: HuntSetup): readonly Proposer[] {
   if (hunt.plan.isBasic) return [plainWalks];
   if (hunt.plan.continuesSchedule) return [onwardWalks];
 
-  const ofServices = huntingIn(hunt).proposer;
-  return ofServices === undefined ? [ranges, aimedWalks, plainWalks] : [ofServices];
+  const ofSubject = huntingIn(hunt).proposer;
+  return ofSubject === undefined ? [ranges, aimedWalks, plainWalks] : [ofSubject];
 }
 
 /** The seed's outcome. A failure in it still has to be confirmed. */

@@ -1,6 +1,6 @@
 /**
  * A hunt's ledger: what its runs tested, and what they did not. The verdict is a function of it, and so are the fields
- * of the result that qualify a pass. `entries.ts` makes the entries.
+ * of the result that qualify a pass. `entries.ts` and `app/hunt/ledger.ts` make the entries.
  *
  *     { dimension: "checks", name: "progress", status: "checked", runs: 11 }
  *     { dimension: "checks", name: "progress", status: "skipped", runs: 9, reason: "nodes or links stayed down" }

@@ -89,7 +89,9 @@ export async function printReach(root: string, argv: string[]): Promise<void> {
   const sizes = values.runs.split(",").map((runs) => wholeNumber("runs", runs));
   const checkout = resolve(values.checkout ?? root);
   const builtLibrary = pathToFileURL(join(checkout, ".dist/index.js")).href;
-  const bugs = knownBugs(root, checkout, builtLibrary).filter(({ name }) => positionals.length === 0 || positionals.includes(name));
+  const bugs = knownBugs(root, checkout, builtLibrary).filter(
+    ({ name }) => positionals.length === 0 || positionals.includes(name),
+  );
   const unknownName = positionals.find((name) => !bugs.some((bug) => bug.name === name));
   if (unknownName !== undefined) throw new Error(`there is no known bug ${unknownName}`);
 
