@@ -33,7 +33,7 @@ const mirror = defineProtocol<any, any, never>({
       summary: "No version falls.",
       begin: () => null,
       onChange: (_, node, view) =>
-        view.shown(node).items.cart?.version < view.before(node)?.items.cart?.version
+        view.shown(node)!.items.cart?.version < view.before(node)?.items.cart?.version
           ? { message: `${node} went back to an older cart`, nodes: [node] }
           : undefined,
     },
@@ -277,44 +277,4 @@ test("a request that joins an empty queue does not depend on the requests that h
   const { steps } = storyOf(`${WRITES}\nexpect: { invariants: true }`, protocol);
   const flushes = steps!.filter(({ handler }) => handler === "onTimer.flush");
   expect(flushes.map(({ details }) => details!.at(-1))).toEqual([expect.stringContaining("cannot store 2")]);
-});
-
-test("a long explanation omits changes that cancel out, and keeps the write that the failure undoes", () => {
-  const protocol = {
-    ...mirror,
-    // A released lock is not in its initial state, so only a replay can do without its changes.
-    boot: () => ({ items: {}, count: 0, holder: "" }),
-    onRequest: {
-      ...mirror.onRequest,
-      read(state: any, request: any, ctx: any) {
-        if (!state.holder) ctx.setTimer("release", 1e6);
-        state.holder ||= request.key;
-        ctx.reply(request, { type: "ok", value: null });
-      },
-    },
-    onTimer: {
-      release(state: any, ctx: any) {
-        state.holder = null;
-        ctx.send("primary", { type: "Released" });
-      },
-    },
-    onMessage: {
-      Released() {},
-      Copy(state: any, { key, version, value }: any) {
-        if (!state.holder) state.items[key] = { version, value };
-      },
-    },
-  } as AnyProtocol;
-  const stepsWith = (length: number) => {
-    const reads = Array.from(
-      { length },
-      (_, at) => `\n    - { at: ${30 + 10 * at}ms, client: c1, read: lock, to: replica }`,
-    );
-    const late = LATE.replace("90ms", "900ms");
-    return storyOf(`${WRITES}${reads.join("")}\n${late}\nexpect: { invariants: true }`, protocol, "1s").steps!;
-  };
-  expect(stepsWith(9)).toHaveLength(24);
-  const steps = stepsWith(15);
-  expect(steps.map(({ skipped }) => skipped?.unneeded ?? 0)).toEqual([0, 0, 0, 0, 45, 0]);
-  expect(steps[3]!.details).toContain("items[cart]: none → {version: 2, value: 2}");
 });

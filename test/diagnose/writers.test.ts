@@ -82,7 +82,7 @@ const lateLeader: Partial<AnyProtocol> = {
 
 test("a stuck node shows the timer that it ignored, and only the timers that are still pending", () => {
   const { rows } = failureOf(lateLeader);
-  expect(rows).toContain("n1's evict timer fires for k1 | no change | read isLeader false");
+  expect(rows).toContain("n1's evict timer fires for k1 | no change, timer not set again | read isLeader false");
   expect(rows.at(-1)).toMatch(/^the run ends; .* \| pending timers: audit for k1$/);
 });
 

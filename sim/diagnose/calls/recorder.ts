@@ -28,6 +28,8 @@ export interface HandlerCall extends HandlerId, Pick<Ctx, "nodes" | "options"> {
   /** One for each use of the state or the context. */
   readonly stacks: Error[];
   thrown?: string;
+  /** If it threw: the fields whose record or array was frozen. The copies in `before` are not. */
+  frozen?: [field: string, record: unknown][];
 }
 
 export interface Recorded {
@@ -101,6 +103,7 @@ export class HandlerRecorder implements TraceSink {
       return result;
     } catch (error) {
       call.thrown = thrownInWords(error);
+      call.frozen = Object.entries(state).filter(([, value]) => typeof value === "object" && Object.isFrozen(value));
       call.effects.length = 0;
       if (error instanceof Error) call.stacks.push(error);
       throw error;

@@ -7,6 +7,7 @@
  */
 import { equal, Log, SortedMap } from "../../../protocol.ts";
 import type { Repeated } from "../../calls/repeat.ts";
+import type { State } from "../../../runtime/snapshot.ts";
 import { outputsOf, type HandlerEffect } from "./calls.ts";
 import type { Need } from "./slice.ts";
 import { briefText, logEntryName } from "../rows/values.ts";
@@ -78,7 +79,8 @@ function outputContrast(output: HandlerEffect, others: readonly HandlerEffect[])
 
 /**
  * The difference to show, or undefined if there is none. `need` has the writes and outputs that the failure depends
- * on. The order of preference is: a needed state entry, a needed output or a reply, any state entry, any output,
+ * on. The order of preference is: a needed state entry, a needed output or a reply, an entry of a
+ * `checked` field, any state entry, any output,
  * and an output that only the other version has. Timers are not compared, because another delay only shifts the
  * run.
  *
@@ -91,6 +93,7 @@ export function contrastOf(
   need?: Need,
   keys: readonly string[] = [],
   named = (entry: Entry): Entry => entry,
+  checked: State = {},
 ): Contrast | undefined {
   // In these entries, `before` is the other version's value, and `after` is the failing code's.
   const entries = writesBetween(other.after, failing.after, new Set(keys));
@@ -105,7 +108,8 @@ export function contrastOf(
       effect.method === "reply" || [...(need?.effects ?? [])].some((otherEffect) => isSame(effect, otherEffect)),
   );
 
-  const entry = neededEntry ?? (neededOutput === undefined ? entries[0] : undefined);
+  const otherEntry = entries.find((entry) => named(entry).field in checked) ?? entries[0];
+  const entry = neededEntry ?? (neededOutput === undefined ? otherEntry : undefined);
   if (entry !== undefined) {
     const [failingText, otherText] = firstDifference(pathOf(named(entry)), nameOf(entry), entry.after, entry.before);
     return { own: `leaves ${failingText}`, other: `leaves ${otherText}` };

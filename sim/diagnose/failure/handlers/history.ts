@@ -76,7 +76,7 @@ export function onlyDrainsQueue({ call, write }: Written, next: Call): boolean {
 }
 
 /** Whether the call replies to a queued item, which is a request or has one in a field. */
-function answers(call: Call, item: unknown): boolean {
+export function answers(call: Call, item: unknown): boolean {
   const candidates = [item, ...Object.values(item ?? {})];
   return effectsOf(call, "reply").some(([request]) => candidates.some((candidate) => equal(candidate, request)));
 }

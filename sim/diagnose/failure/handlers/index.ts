@@ -21,7 +21,7 @@ import type { Decider } from "./deciding.ts";
 import { Lines, placeOf, type FramesOf } from "./lines.ts";
 import { lostMessagesOf, markSends } from "./losses.ts";
 import { Messages } from "./messages.ts";
-import { repeatedEffectText } from "./repeated-effect.ts";
+import { repeatedEffectOf } from "./repeated-effect.ts";
 import { renamed, withPart } from "./shown.ts";
 import type { Slice } from "./slice.ts";
 import { stallOf } from "./stall.ts";
@@ -49,7 +49,7 @@ export function explainCalls(
   const { calls, events, protocol, guard = (act) => act() } = failure;
   const sliced = sliceFailure(failure, alternatives);
   const { slice, start, deciders, divergence } = sliced;
-  const { shown: needed, loops, timers } = selectCalls(failure, sliced, traceSteps.length);
+  const { shown: needed, loops, timers } = selectCalls(failure, sliced);
 
   const stall = stallOf(failure);
   const failureStep = { ...statingViolation(traceSteps.at(-1)!, failure), details: checkedValues(failure) };
@@ -78,7 +78,8 @@ export function explainCalls(
   const pinsWithoutLoss = pins.filter(({ isLost }) => !isLost);
   const faults = [...earlierSteps.filter(isFault), ...pinSteps(pinsWithoutLoss, failure, lastEvent)];
   const times = timesIn(calls);
-  const findings = { ...sliced, failure, stall, losses, times, suspect: divergence };
+  const repeated = repeatedEffectOf(failure, slice);
+  const findings = { ...sliced, failure, stall, losses, times, suspect: divergence, attempts: repeated?.calls ?? [] };
   return {
     finder: "handlers",
     steps,
@@ -89,7 +90,7 @@ export function explainCalls(
     clocks: failure.invariant.clocks,
     sides: deciders.flatMap((decider) => sideOf(decider, wording) ?? []).sort((a, b) => a.step - b.step),
     suspect,
-    repeatedEffect: repeatedEffectText(failure, slice),
+    repeatedEffect: repeated?.text,
     neededLosses: neededLosses(failure, slice),
   };
 }

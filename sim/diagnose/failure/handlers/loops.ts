@@ -21,7 +21,7 @@ export interface Folded {
   readonly loops: Map<Call, Loop>;
 }
 
-const MIN_TURNS = 4;
+export const MIN_TURNS = 4;
 
 /**
  * `groups` comes from `similarCalls`. A folded loop keeps its first and last needed turn, or only the last if its turns

@@ -6,7 +6,7 @@ import type { Alternative } from "../alternatives.ts";
 import type { Call } from "./calls.ts";
 import { decidersOf, type Decider } from "./deciding.ts";
 import { fold, similarCalls, withoutValues, type Folded } from "./loops.ts";
-import { dispensable } from "./replay.ts";
+import { freezingCalls, removingCalls, type Origin } from "./origins.ts";
 import { Slice } from "./slice.ts";
 import { stallStartOf } from "./stall.ts";
 import { markLoops, markStart, type Failure, type Start } from "./start.ts";
@@ -20,8 +20,6 @@ const FEW_CALLS = 25;
 const MAX_UNFOLDED = 40;
 /** With more steps, the run has not been shrunk, and its steady workload is folded too. */
 const MANY_STEPS = 120;
-/** A longer explanation is shortened by replaying its calls. */
-const FEW_STEPS = 25;
 
 interface SlicedFailure {
   readonly slice: Slice;
@@ -36,6 +34,8 @@ interface SlicedFailure {
   /** For such a failure: the nodes that did not get on, and the inputs that they ignored. */
   readonly stuck: readonly string[];
   readonly ignored: readonly Call[];
+  /** The call that froze a record, or those that removed pending work. */
+  readonly origins: readonly Origin[];
   readonly pinned: ReadonlySet<Call>;
   /** The suspect, if an alternative version of the protocol passes. */
   readonly divergence: Divergence | undefined;
@@ -58,10 +58,22 @@ export function sliceFailure(failure: Failure, alternatives: readonly Alternativ
     pinned.add(call);
   }
 
+  const origins = failure.isAtEnd
+    ? removingCalls(failure, stuck, turns, slice)
+    : guard(() => freezingCalls(failure, start.last));
+  for (const origin of origins) {
+    markOrigin(origin, slice);
+    pinned.add(origin.call);
+  }
+
   const isShort = calls.length <= FEW_CALLS;
   if (isShort) markUpdates(calls, slice);
   guard(() => slice.close());
   if (isShort) slice.addReceivers(lastAnswerIndex(start));
+
+  // These come before the suspect, which is described by a write that the failure needs.
+  const deciders = guard(() => addDeciders(failure, slice, start));
+  for (const { call } of deciders) pinned.add(call);
 
   const divergence = firstDivergence(slice.needs, alternatives, failure);
   if (divergence !== undefined) {
@@ -72,9 +84,17 @@ export function sliceFailure(failure: Failure, alternatives: readonly Alternativ
     }
   }
 
-  const deciders = guard(() => addDeciders(failure, slice, start));
-  for (const { call } of deciders) pinned.add(call);
-  return { slice, groups, start, deciders, turns, stuck, ignored, pinned, divergence };
+  return { slice, groups, start, deciders, turns, stuck, ignored, origins, pinned, divergence };
+}
+
+function markOrigin({ call, writes, effects, timerSetters }: Origin, slice: Slice): void {
+  const need = slice.need(call);
+  for (const write of writes) need.writes.add(write);
+  for (const effect of effects) need.effects.add(effect);
+  for (const setter of timerSetters) {
+    need.causes.add(setter);
+    slice.need(setter).isWhole = true;
+  }
 }
 
 function markUpdates(calls: readonly Call[], slice: Slice): void {
@@ -107,11 +127,11 @@ function addDeciders(failure: Failure, slice: Slice, start: Start): Decider[] {
 
 /**
  * The calls to show, and the loops that they stand for. `timers` has the timers that get no step, by the calls that
- * receive their messages. `otherSteps` is the number of steps that are not calls.
+ * receive their messages.
  */
-export function selectCalls(failure: Failure, sliced: SlicedFailure, otherSteps: number) {
+export function selectCalls(failure: Failure, sliced: SlicedFailure) {
   const { slice, pinned, start, divergence } = sliced;
-  const { shown: folded, loops } = shortestFolding(failure, sliced, otherSteps);
+  const { shown: folded, loops } = foldLoops(failure, sliced);
 
   const checkedFields = divergence ? start.read : [];
   const kept = failure.isAtEnd ? withoutRoutineTicks(folded, slice, pinned, checkedFields) : folded;
@@ -121,24 +141,8 @@ export function selectCalls(failure: Failure, sliced: SlicedFailure, otherSteps:
   return { shown: kept.filter((call) => !timerCalls.has(call)), loops, timers };
 }
 
-/** Folds the loops. The calls that a replay does without leave the slice, if that shortens the explanation. */
-function shortestFolding(failure: Failure, { groups, slice, pinned }: SlicedFailure, otherSteps: number): Folded {
-  const { calls, protocol, isAtEnd, guard = (act) => act() } = failure;
-  const originalNeeds = [...slice.needs];
-  const foldSlice = (): Folded => {
-    const folded = fold(groups, slice, pinned, originalNeeds.length > MAX_UNFOLDED);
-    if (folded.shown.length <= MANY_STEPS) return folded;
-    return fold(similarCalls(calls, withoutValues), slice, pinned, true);
-  };
-
-  const full = foldSlice();
-  // Without its messages, correct code also stalls or diverges, so a replay says nothing about those failures.
-  if (isAtEnd || full.shown.length + otherSteps <= FEW_STEPS) return full;
-
-  for (const call of guard(() => dispensable(calls, slice, pinned, protocol))) slice.needs.delete(call);
-  const reduced = slice.needs.size < originalNeeds.length ? foldSlice() : full;
-  if (reduced.shown.length < full.shown.length) return reduced;
-
-  for (const [call, need] of originalNeeds) slice.needs.set(call, need);
-  return full;
+function foldLoops({ calls }: Failure, { groups, slice, pinned }: SlicedFailure): Folded {
+  const folded = fold(groups, slice, pinned, slice.needs.size > MAX_UNFOLDED);
+  if (folded.shown.length <= MANY_STEPS) return folded;
+  return fold(similarCalls(calls, withoutValues), slice, pinned, true);
 }

@@ -30,11 +30,13 @@ export interface Need {
   readonly effects: Set<HandlerEffect>;
   /** The earlier writes that decided it. */
   readonly deciding: Write[];
+  /** The earlier writes that it took back. */
+  undone: readonly Written[];
   /** The earlier calls that it depends on. */
   readonly causes: Set<Call>;
 }
 
-interface Origin {
+interface Source {
   readonly call: Call;
   /** Such as its `send`. Undefined if none of its effects matches. */
   readonly effect: HandlerEffect | undefined;
@@ -79,7 +81,14 @@ export class Slice {
   /** What the failure needs of the call. This adds the call to the slice if it is not there yet. */
   need(call: Call): Need {
     if (!this.needs.has(call)) {
-      this.needs.set(call, { isWhole: false, writes: new Set(), effects: new Set(), deciding: [], causes: new Set() });
+      this.needs.set(call, {
+        isWhole: false,
+        writes: new Set(),
+        effects: new Set(),
+        deciding: [],
+        undone: [],
+        causes: new Set(),
+      });
     }
     return this.needs.get(call)!;
   }
@@ -116,7 +125,7 @@ export class Slice {
   }
 
   /** The call that produced this one's input, and the effect by which it did. */
-  originOf(call: Call): Origin | undefined {
+  originOf(call: Call): Source | undefined {
     if (call.hook === "onStart") return undefined;
 
     const { kind, cause, peer } = this.#events.at(call.event)!;
@@ -160,7 +169,8 @@ export class Slice {
     const deciding = this.#decidingWrites(call, need);
     need.deciding.length = 0;
     need.deciding.push(...deciding.map(({ write }) => write));
-    for (const earlier of [...deciding, ...this.#undoneWrites(call, need)]) {
+    need.undone = this.#undoneWrites(call, need);
+    for (const earlier of [...deciding, ...need.undone]) {
       dependOn(earlier.call).writes.add(earlier.write);
     }
 
@@ -214,7 +224,8 @@ export class Slice {
 
     const undone: Written[] = [];
     for (const undoing of neededWrites) {
-      if (!isRestart(call) && !UNDOING_DIRECTIONS.has(undoing.direction)) continue;
+      const lowersFlag = undoing.before === true;
+      if (!isRestart(call) && !lowersFlag && !UNDOING_DIRECTIONS.has(undoing.direction)) continue;
       const latestWrites = this.historiesOf(call.owner, undoing.field, call.index).map((history) => history.at(-1)!);
       const overlapping = latestWrites.findLast(({ write }) => contains(write, undoing) || contains(undoing, write));
       if (overlapping !== undefined) undone.push(overlapping);
@@ -239,7 +250,7 @@ export function rootOf(call: Call, slice: Slice): Call {
 }
 
 /** Whether a call that was repeated on `state` still did what the failure needs. */
-export function satisfies(repeated: Repeated, state: State, call: Call, need: Need): boolean {
+function satisfies(repeated: Repeated, state: State, call: Call, need: Need): boolean {
   const throwsAlike = (repeated.error === undefined) === (call.thrown === undefined);
   if (!throwsAlike) return false;
 

@@ -5,7 +5,7 @@
 import { groupBy } from "../../../data/group-by.ts";
 import { endpointName } from "../../../explain/names.ts";
 import { equal } from "../../../protocol.ts";
-import { codeOf, effectsOf, outputsOf, type Call } from "./calls.ts";
+import { codeOf, effectsOf, outputsOf, type Call, type HandlerEffect } from "./calls.ts";
 import { withPart } from "./shown.ts";
 import type { Slice } from "./slice.ts";
 import { stallOf } from "./stall.ts";
@@ -15,13 +15,13 @@ import type { Failure, Start } from "./start.ts";
 const MOST_IGNORED = 2;
 
 /** Up to the end of the run, or until `progress` was due. */
-function callsUntilDue(failure: Failure): Call[] {
+export function callsUntilDue(failure: Failure): Call[] {
   const lastEvent = stallOf(failure)?.lastEvent ?? Infinity;
   return failure.calls.filter(({ event, isClient }) => event <= lastEvent && !isClient);
 }
 
 /** Whether the node accepted a client's request, and did not redirect it. */
-export const acceptsRequest = (call: Call): boolean =>
+const acceptsRequest = (call: Call): boolean =>
   call.hook === "onRequest" && !effectsOf(call, "reply").some(([, { type }]) => type === "redirect");
 
 /** Empty unless the check failed at the end of the run. */
@@ -93,22 +93,46 @@ function ignoredData(inputs: readonly Call[], { read }: Start, slice: Slice): Ca
 
 const timerText = (name: string, key = ""): string => (key === "" ? name : `${name} for ${key}`);
 
-/** A node's timers when the check was due, such as `evict for k1`. */
-export function pendingTimers(failure: Failure, node: string): string[] {
+/**
+ * The `call` that ended a pending timer: its `effect` cancelled it, or it handled the timer, changed nothing and did not
+ * set it again. `setter` is undefined if the timer was set before the recording.
+ */
+interface EndedTimer {
+  readonly call: Call;
+  readonly effect?: HandlerEffect;
+  readonly setter: Call | undefined;
+}
+
+/** A node's timers when the check was due: the `pending` ones, such as `evict for k1`, and those that `ended`. */
+export function timersOf(failure: Failure, node: string) {
   const crash = lastCrashOf(node, failure);
   const earlier = crash < 0 ? failure.earlierTimers.filter((timer) => timer.node === node) : [];
-  const pending = new Set(earlier.map(({ name, key }) => timerText(name, key)));
+  const setters = new Map<string, Call | undefined>(earlier.map(({ name, key }) => [timerText(name, key), undefined]));
+  const ended = new Map<string, EndedTimer>();
 
   for (const call of callsUntilDue(failure)) {
     if (call.node !== node || call.event < crash) continue;
-    if (call.hook === "onTimer") pending.delete(timerText(withPart(call, call.entry), call.input[0]));
+    if (call.hook === "onTimer") {
+      const timer = timerText(withPart(call, call.entry), call.input[0]);
+      const changesTimers = call.effects.some(({ method }) => method === "setTimer" || method === "cancelTimer");
+      if (call.writes.length === 0 && !changesTimers) ended.set(timer, { call, setter: setters.get(timer) });
+      setters.delete(timer);
+    }
 
-    for (const { method, args } of call.effects) {
-      if (method === "setTimer") pending.add(timerText(withPart(call, args[0]), args[2]));
-      if (method === "cancelTimer") pending.delete(timerText(withPart(call, args[0]), args[1]));
+    for (const effect of call.effects) {
+      const { method, args } = effect;
+      if (method === "setTimer") {
+        const timer = timerText(withPart(call, args[0]), args[2]);
+        setters.set(timer, call);
+        ended.delete(timer);
+      } else if (method === "cancelTimer") {
+        const timer = timerText(withPart(call, args[0]), args[1]);
+        if (setters.has(timer)) ended.set(timer, { call, effect, setter: setters.get(timer) });
+        setters.delete(timer);
+      }
     }
   }
-  return [...pending].sort();
+  return { pending: [...setters.keys()].sort(), ended: [...ended.values()] };
 }
 
 /** The event of its last crash since the recording began, which cancelled all its timers. -1 if there is none. */

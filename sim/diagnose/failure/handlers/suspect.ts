@@ -120,7 +120,7 @@ function divergenceInHandler(
   call: Call,
   need: Need | undefined,
   alternative: Alternative,
-  { protocol, calls }: Failure,
+  { protocol, calls, invariant }: Failure,
 ): Divergence | undefined {
   const failingCode = codeOf(protocol, call);
   const otherCode = codeOf(alternative.protocol, call);
@@ -145,9 +145,10 @@ function divergenceInHandler(
   );
   const relevantPart = (repeated: Repeated): Repeated => (restartsLater ? repeated : withoutPersists(repeated));
   const named = (entry: Entry): Entry => renamed(protocol, call, entry);
+  const checked = Object.assign({}, ...invariant.fields.values());
   const contrast =
     call.thrown === undefined
-      ? (contrastOf(relevantPart(failing), relevantPart(other), need, writtenKeys(call), named) ??
+      ? (contrastOf(relevantPart(failing), relevantPart(other), need, writtenKeys(call), named, checked) ??
         contrastInTimers(other))
       : inWords("throws", undefined);
   if (contrast === undefined) return undefined;

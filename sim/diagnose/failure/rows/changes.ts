@@ -78,7 +78,7 @@ function reasonFor(write: Write, isVisible: boolean, call: Call, findings: Findi
   if (movesBackwards(call, write) && (isChecked || (isVisible && isDurable(findings, call, write)))) return "backwards";
   if (focus.decisive.has(write)) return isVisible ? "decisive" : "hiddenButChecked";
   if (isChecked) return isVisible ? "checked" : "hiddenButChecked";
-  if (focus.shown.has(write)) return "cause";
+  if (focus.causing.has(write)) return "cause";
 
   const hasDecided = focus.deciding.has(write);
   if (hasDecided && (isVisible || isSetback(write))) return "decidedLaterCall";

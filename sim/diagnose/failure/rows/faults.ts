@@ -11,7 +11,7 @@ import type { Call } from "../handlers/calls.ts";
 import { isWithoutFault, kindOf } from "../handlers/losses.ts";
 import { addTo } from "../handlers/slice.ts";
 import type { Stall } from "../handlers/stall.ts";
-import { pendingTimers } from "../handlers/stuck.ts";
+import { timersOf } from "../handlers/stuck.ts";
 import type { Wording } from "../handlers/words.ts";
 import { isDivergence, type Findings } from "./focus.ts";
 
@@ -95,7 +95,7 @@ export function stallRow({ firstEvent, lastEvent }: Stall, { events }: Wording):
 
 /** The timers that could still have ended the wait. Stuck nodes with the same ones share a line. */
 export function pendingTimerLines({ failure, stuck }: Findings): RowLine[] {
-  const byTimers = groupBy(stuck, (node) => listOf(pendingTimers(failure, node)));
+  const byTimers = groupBy(stuck, (node) => listOf(timersOf(failure, node).pending));
   return [...byTimers].slice(0, MOST_TIMER_LINES).map(([timers, nodes]) => ({
     nodes,
     text: shorten(`pending timers: ${timers}`, ROW_ROOM - nodes.join(", ").length),

@@ -47,8 +47,10 @@ export function lineOf(call: Call, findings: Findings, focus: Focus, wording: St
   const timerMessages = timerMessagesOf(call, findings, focus, wording);
   const changes = timerMessages.length > 0 ? [] : changesOf(call, findings, focus);
   const attempts = findings.stall && focus.central.has(call) ? attemptsOf(call) : timersSet(call, findings, focus);
+  const origin = findings.origins.find((found) => found.call === call);
   const responses = [...timerMessages, ...responsesOf(call, findings, focus, wording), ...attempts];
-  const outputs = changes.length + responses.length === 0 ? [idleText(call, findings, wording)] : responses;
+  const isBare = changes.length + responses.length === 0 && !origin?.effects.length;
+  const outputs = [...(isBare ? [idleText(call, findings, wording)] : responses), ...(origin?.phrases ?? [])];
   const isIdle = changes.length + responses.length === timerMessages.length;
   const place = placeOf(call, changes, findings, wording);
   const mark = call === focus.violating ? VIOLATION_MARK : "";
