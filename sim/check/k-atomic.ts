@@ -9,7 +9,7 @@ import { linearizable } from "./linearizable.ts";
 import { type Access, foundBy, type Model, type Refutation, type Specification, writtenBy } from "./models/model.ts";
 import { lastTwoOf } from "./search/limited-backtracking.ts";
 import type { Verdict } from "./verdict.ts";
-import { count, type Words, unwritten, writtenText } from "./words.ts";
+import { count, type Words, writtenText } from "./words.ts";
 import { say } from "./sentence.ts";
 
 export function kAtomic(k: number, operations: readonly Operation[], model: Model, budget: number): Verdict {
@@ -32,7 +32,7 @@ function refutation(until: readonly Operation[], culprit: Operation, words: Word
   if (found === undefined) return undefined;
   const written = (operation: Operation): string | undefined => writtenBy(model.access!(operation));
   const writers = until.filter((operation) => operation !== culprit && written(operation) === found);
-  if (writers.length === 0 && found !== model.initial) return { detail: say`${words.did(culprit)}${unwritten(culprit)}`, operations: [culprit] };
+  if (writers.length === 0 && found !== model.initial) return { detail: say`${words.did(culprit)}${words.unwritten(culprit)}`, operations: [culprit] };
   if (does?.type !== "read") return undefined;
   if (writers.length > 1 || (writers.length === 1) === (found === model.initial)) return undefined;
   const isNewer = (write: Operation): boolean => write !== writers[0] && written(write) !== undefined && write.returned < culprit.invoked && write.invoked > (writers[0]?.returned ?? -Infinity);

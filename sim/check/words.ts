@@ -13,8 +13,10 @@ const BEGINNING = 16;
 export class Words {
   /** Whether the history has times; one without speaks of the positions of its events instead, from 1. */
   readonly timed: boolean;
+  readonly #operations: readonly Operation[];
 
   constructor(operations: readonly Operation[]) {
+    this.#operations = operations;
     this.timed = operations.some(({ invokedAt, returnedAt }) => invokedAt !== 0 || (returnedAt !== 0 && returnedAt < Infinity));
   }
 
@@ -39,6 +41,27 @@ export class Words {
     const [expected, value] = isExchange(operation) ? pairOf(operation) : [undefined, operation.input];
     const what = isExchange(operation) ? ` from ${shown(expected)} to ${shown(value)}` : isBare(operation) ? "" : ` of ${shown(value)}`;
     return say`${whose}${what} had completed ${this.ended(operation)}`;
+  }
+
+  /** What is wrong with the value that an operation found, which no operation had written by then. */
+  unwritten(culprit: Operation): Sentence {
+    if (culprit.outcome === "mismatch") return say`, although no other value had been written`;
+
+    const isComparison = culprit.f === "cas";
+    const found = isComparison ? pairOf(culprit)[0] : culprit.output;
+    const writesFound = (other: Operation): boolean =>
+      jsonText(isExchange(other) ? pairOf(other)[1] : other.input) === jsonText(found);
+    const subject = isComparison ? `, although ${shown(found)}` : ", which";
+    return say`${subject} ${this.whenWritten(culprit, writesFound)}`;
+  }
+
+  /** `was never written`, unless an update that `writesValue` began after the culprit had returned. */
+  whenWritten(culprit: Operation, writesValue: (update: Operation) => boolean): Sentence {
+    const later = this.#operations.find(
+      (other) => other.key === culprit.key && other.invoked > culprit.returned && !isReading(other) && writesValue(other),
+    );
+    if (later === undefined) return say`was never written`;
+    return say`was written only later: ${who(later)}'s ${later.f} began ${this.began(later)}`;
   }
 
   /** `at 7.301s` */
@@ -136,12 +159,6 @@ export function secondsText(timeNs: number): string {
 /** `1 key`, `3,711 operations` */
 export function count(number: number, noun: string, plural = `${noun}s`): string {
   return `${String(number).replace(/\B(?=(\d{3})+$)/g, ",")} ${number === 1 ? noun : plural}`;
-}
-
-/** What is wrong with what an operation found, where nobody had written it. */
-export function unwritten(culprit: Operation): string {
-  if (culprit.outcome === "mismatch") return ", although no other value had been written";
-  return culprit.f === "cas" ? `, although ${shown((culprit.input as readonly unknown[])[0])} was never written` : ", which was never written";
 }
 
 /** That nobody did what would explain a value. Where somebody did with one that differs by its type alone, the harness is likely to be wrong, and that is said. */

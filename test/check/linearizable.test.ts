@@ -117,7 +117,7 @@ describe("histories known to be wrong, each with its sentence and its operations
 
   test("a value that nobody wrote, and one that is written only later", () => {
     expect(fails(read("c2", 7, 0, 1))).toEqual(["read of x by c2 returned 7 at 1ms, which was never written", [0]]);
-    expect(fails(read("c2", 7, 0, 1), write("c1", 7, 2, 3))).toEqual(["read of x by c2 returned 7 at 1ms, which was never written", [0]]);
+    expect(fails(read("c2", 7, 0, 1), write("c1", 7, 2, 3))).toEqual(["read of x by c2 returned 7 at 1ms, which was written only later: c1's write began at 2ms", [0]]);
   });
 
   test("two clients that compare-and-set from the same value", () => {

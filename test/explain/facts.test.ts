@@ -121,7 +121,7 @@ test("reads that are as stale without the fault are not put beside it", () => {
 });
 
 test("a calm headline says only what was measured", () => {
-  expect(headlineOf({ protocol: "raft" })).toMatch(/^\d+ operations completed, each within \S+$/);
+  expect(headlineOf({ protocol: "raft" })).toMatch(/^Operations completed, each within \S+$/);
   expect(headlineOf({ protocol: "crdt-rga" })).toMatch(/\. Stale reads were not measured$/);
   expect(headlineOf({ protocol: "raft", workload: { clients: 0 } })).toBe("");
 });

@@ -19,7 +19,7 @@ export function refuteAppend(until: readonly Operation[], culprit: Operation, wo
   const returned = culprit.output as string;
   const writes = until.filter(({ f }) => f !== "get");
   const standing = standingIn(returned, writes);
-  const found = outOfNowhere(returned, writes) ?? twice(returned, standing) ?? lacks(returned, writes, culprit, words) ?? turnsRound(apartFrom(standing), words);
+  const found = outOfNowhere(returned, writes, culprit, words) ?? twice(returned, standing) ?? lacks(returned, writes, culprit, words) ?? turnsRound(apartFrom(standing), words);
   if (found !== undefined) return { detail: say`${words.did(culprit)}, ${found.detail}`, operations: [...found.operations, culprit] };
   return writes.some(({ f }) => f === "put") ? undefined : leavesOff(until, culprit, words);
 }
@@ -46,7 +46,7 @@ function apartFrom(standing: readonly StandingText[]): StandingText[] {
 }
 
 /** A part of it is in no text that was written; or only in one that was put, and so can have nothing before it. */
-function outOfNowhere(returned: string, writes: readonly Operation[]): Refutation | undefined {
+function outOfNowhere(returned: string, writes: readonly Operation[], culprit: Operation, words: Words): Refutation | undefined {
   const isKnown = new Uint8Array(returned.length);
   for (const text of new Set(writes.filter(({ f }) => f === "append").map(({ input }) => input as string))) {
     for (let at = returned.indexOf(text); at >= 0 && text !== ""; at = returned.indexOf(text, at + 1)) isKnown.fill(1, at, at + text.length);
@@ -58,8 +58,9 @@ function outOfNowhere(returned: string, writes: readonly Operation[]): Refutatio
   const to = isKnown.indexOf(1, from);
   const strange = returned.slice(from, to < 0 ? undefined : to);
   const putting = puts.filter(({ input }) => (input as string).includes(strange));
-  const why = putting.length === 0 ? ", which was never written" : " after the start, although that value was only put and never appended";
-  return { detail: `with ${shown(strange)}${why}`, operations: putting };
+  const when = words.whenWritten(culprit, ({ input }) => input !== "" && strange.includes(input as string));
+  const why = putting.length === 0 ? say`, which ${when}` : " after the start, although that value was only put and never appended";
+  return { detail: say`with ${shown(strange)}${why}`, operations: putting };
 }
 
 /** What was written once, as by a client that asked again, stands there twice; not as a part of other texts. */

@@ -58,7 +58,9 @@ export function minimal(verdict: Verdict, operations: readonly Operation[], mode
   const involved = [...few].sort((a, b) => Number(named.has(a.index)) - Number(named.has(b.index)));
   const circle = circleOf(few, model, verdict.consistency);
   const isOrdered = verdict.consistency === "sequential" || (circle?.cycle.some(({ kind }) => kind === "ww") ?? false);
-  const detail = isOrdered ? (circle?.detail ?? noOrder(few, model, isMinimal)) : say`${ofFew(again, few)}${since === undefined ? "" : say`, all after ${new Words(operations).hadDone(since)}`}`;
+  // Only the whole history shows whether the value of a lone read was written later.
+  const isAlone = few.length === 1 && verdict.failure.operations.every((index) => index === culprit.index);
+  const detail = isOrdered ? (circle?.detail ?? noOrder(few, model, isMinimal)) : say`${ofFew(isAlone ? verdict : again, few)}${since === undefined ? "" : say`, all after ${new Words(operations).hadDone(since)}`}`;
   const title = isOrdered ? circle?.title : again.failure.title;
   const cycle = circle && { cycle: circle.cycle, ...(title !== undefined && { title }) };
   return { ...verdict, ...worded(detail), failure: { ...failureAt([...involved, culprit]), isMinimal, ...cycle } };

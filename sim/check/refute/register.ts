@@ -1,7 +1,7 @@
 /** Why a register's operation cannot be explained, where a sentence can say it. Each function is one kind of reason. */
 import type { Operation } from "../history.ts";
 import { type Access, foundBy, type Refutation, writtenBy } from "../models/model.ts";
-import { type Words, shown, unwritten } from "../words.ts";
+import { type Words, shown } from "../words.ts";
 import { say } from "../sentence.ts";
 
 /** An operation of the part, with what it did. */
@@ -43,7 +43,7 @@ export function refuteRegister(until: readonly Operation[], culprit: Operation, 
 
 function neverWritten({ culprit: { operation }, writers, initial, words }: Case): Refutation | undefined {
   if (initial || writers.length > 0) return undefined;
-  return { detail: say`${words.did(operation)}${unwritten(operation)}`, operations: [operation] };
+  return { detail: say`${words.did(operation)}${words.unwritten(operation)}`, operations: [operation] };
 }
 
 /** Another value was there after all writes of this one, and before the culprit began. */

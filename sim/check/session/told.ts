@@ -1,7 +1,7 @@
 /** Sentences on sessions that fell behind. */
 import type { Operation } from "../history.ts";
 import { versionText, type Version } from "../version.ts";
-import { shown, unwritten, who, Words } from "../words.ts";
+import { shown, who, Words } from "../words.ts";
 import type { Duty } from "./duties.ts";
 import type { Conflict } from "./walk.ts";
 import { joined, say, type Text } from "../sentence.ts";
@@ -13,7 +13,7 @@ const MOST_TOLD = 6;
 export function told({ reader, duty, involved }: Conflict, operations: readonly Operation[], versions?: readonly [Version, Version]): Text {
   const words = new Words(operations);
   const culprit = operations[reader]!;
-  if (involved.length === 1) return say`${words.did(culprit)}${unwritten(culprit)}`;
+  if (involved.length === 1) return say`${words.did(culprit)}${words.unwritten(culprit)}`;
   if (duty === undefined) {
     const all = involved.map((number) => words.did(operations[number]!));
     const more = all.length > MOST_TOLD ? `, and ${all.length - MOST_TOLD} more` : "";

@@ -128,6 +128,7 @@ export interface Completions {
   readonly isUnmeasured?: true;
 }
 
+/** The report's totals count the operations. They include those in flight at the end, so a count here would differ. */
 export const completedText = ({ count, slowestNs, isUnmeasured }: Completions): string =>
-  `${countOf(count, "operation")} completed, ${byCount(count, "in", "each within")} ${formatDuration(slowestNs)}` +
+  `${byCount(count, "An operation completed, in", "Operations completed, each within")} ${formatDuration(slowestNs)}` +
   (isUnmeasured ? ". Stale reads were not measured" : "");

@@ -27,5 +27,8 @@ export function unusedPinText(_: string, { item, kind, node, name, to, fromNs, u
   return `pin ${item} of \`timing\` applied to no ${subject} ${when}${rest}`;
 }
 
-/** To a reader, a pin that loses or delays a message is a fault like any other. */
-export const faultCountText = (listed: number, pinned = 0): string => countOf(listed + pinned, "fault");
+/** The file's `faults`. To a reader, a pin that loses or delays a message is a fault too, so those follow. */
+export function faultCountText(listed: number, pinned = 0): string {
+  const pins = pinned === 0 ? "" : ` (plus ${countOf(pinned, "loss or delay", "losses or delays")} under \`timing\`)`;
+  return countOf(listed, "fault") + pins;
+}

@@ -31,7 +31,7 @@ test("a harmless fault is not blamed, and the first symptom is the first sample 
   expect(timeline.map(({ phase, timeNs }) => [phase, timeNs])).toEqual([["symptom", 4e9]]);
 });
 
-test("the count of faults includes the pins, as in a hunt's report", async () => {
+test("the count of faults is the file's, and the pins follow it, as in a hunt's report", async () => {
   const { summary } = await explained(
     `boot: () => ({ got: 0 }), onStart: (_, ctx) => void (ctx.self === "n1" && ctx.setTimer("send", 1e9)),
     onTimer: { send(_, ctx) { for (const peer of ctx.peers) ctx.send(peer, { type: "M" }); } },
@@ -42,7 +42,7 @@ test("the count of faults includes the pins, as in a hunt's report", async () =>
     timing: [{ at: 900ms, for: 200ms, node: n1, message: M, to: n3, lost: true }]`,
   );
   expect(summary[1]).toBe(
-    "The scenario has 2 faults, of which 1 is pinned under `timing`. Of the others, it needs the crash fault on n2 at 900ms.",
+    "The scenario has 1 fault (plus 1 loss or delay under `timing`). Of its faults, it needs the crash fault on n2 at 900ms.",
   );
 });
 

@@ -144,7 +144,7 @@ describe("splitbrain explain", () => {
     });
     expect(calm).toMatchObject({
       code: 0,
-      stdout: expect.stringMatching(/^\d+ operations completed, each within \S+ Nothing failed: /) as string,
+      stdout: expect.stringMatching(/^Operations completed, each within \S+ Nothing failed: /) as string,
     });
     const missing = await splitbrain(["explain", "nothing.trace"], { cwd });
     expect(missing).toMatchObject({

@@ -76,14 +76,14 @@ test("a healthy store's report says only that its operations completed", async (
   expect(facts).toMatchObject([{ kind: "completed", count: history.length }]);
 
   const report = await printed(scenario);
-  expect(report).toContain(`${history.length} operations completed, each within`);
+  expect(report).toContain("Operations completed, each within");
   expect(report).toContain(`operations ${history.length}, all answered latency p50`);
   expect(report).toContain("checks ✓ linearizable PASS");
 });
 
 test("a run whose fault finds no leader has the same headline, and a qualified pass", async () => {
   const report = await printed(store(2, { faults: [{ at: "1s", restart: "leader" }], expect: { converged: true } }));
-  expect(report).toMatch(/\d+ operations completed, each within .* PASS, but no fault affected any node/);
+  expect(report).toMatch(/Operations completed, each within .* PASS, but no fault affected any node/);
 });
 
 test("an outage is as long as the store was down, and each failed operation is counted once", async () => {
