@@ -21,7 +21,7 @@ export function onAppendEntriesReply(state: State, m: AppendEntriesReply, from: 
   if (!m.success && m.retryFrom === 0) return; // It refuses a message of an earlier term in which this node led.
 
   noteReply(state, m.round, from, ctx);
-  state.matchIndex[from] = ctx.rules.matchAfterReply(state.matchIndex[from]!, m);
+  state.matchIndex[from] = ctx.rules.matchAfterReply(state.matchIndex[from]!, m, state);
   if (m.success) advanceNextIndex(state, m, from, ctx);
   else backUp(state, m, from, ctx);
   answerReads(state, ctx);

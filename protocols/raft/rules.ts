@@ -6,6 +6,7 @@ import type { QuorumPurpose, Quorums } from "./membership/configuration.ts";
 import type { AppendEntries, AppendEntriesReply, InstallSnapshot, RequestVote, RequestVoteReply } from "./messages.ts";
 import type { Command, Configuration, Entry, MachineData, Snapshot, State } from "./state.ts";
 
+/** Raft always passes a last parameter `state`. It is optional so that a rule can wrap another without passing it on. */
 export interface Rules {
   /** The options about the preferred leader and `parallelSync`. Called whenever one of them is read. */
   tuning(options: Options): Tuning;
@@ -21,17 +22,17 @@ export interface Rules {
   /** How many of this number of voters are a quorum. The default `isQuorum` calls it for each set of voters. */
   majority(nodes: number): number;
   /** Whether a candidate's log is at least as recent as the voter's `log`. Called for a RequestVote or PreVote. */
-  isUpToDate(log: Log<Entry>, lastIndex: number, lastTerm: number): boolean;
+  isUpToDate(log: Log<Entry>, lastIndex: number, lastTerm: number, state?: State): boolean;
   /** Whether this node has voted for no other candidate. Called for a RequestVote of the current term. */
   isFreeToVote(state: State, candidate: NodeId): boolean;
   /** The voters so far, with one more. Called on a candidate for each granted vote or pre-vote. */
-  countVote(votes: readonly NodeId[], voter: NodeId): readonly NodeId[];
+  countVote(votes: readonly NodeId[], voter: NodeId, state?: State): readonly NodeId[];
   /** Whether a granted vote belongs to this election. Called on a candidate before `countVote`. */
   isVoteForThisTerm(state: State, reply: RequestVoteReply): boolean;
   /** Starts the real election. Called when a quorum has granted pre-votes. */
   afterPreVotes(state: State, ctx: RaftCtx): void;
   /** Does nothing by default. Called when a node refuses a vote, before it replies. */
-  afterDenial(ctx: RaftCtx): void;
+  afterDenial(ctx: RaftCtx, state?: State): void;
   /** Steps down if the term is higher. Called for each reply to a RequestVote, AppendEntries or snapshot. */
   adoptTermOfReply(state: State, term: number, ctx: RaftCtx): void;
   /** The log with which a new leader starts: all of its own. Called when it wins, before `beginTerm`. */
@@ -56,19 +57,19 @@ export interface Rules {
   /** Records the leader and resets the election timer. Called for an AppendEntries or snapshot of the current term. */
   follow(state: State, leader: NodeId, ctx: RaftCtx): void;
   /** Whether the log has an entry with this index and term. Called for the previous entry of an AppendEntries. */
-  holdsEntry(log: Log<Entry>, index: number, term: number): boolean;
+  holdsEntry(log: Log<Entry>, index: number, term: number, state?: State): boolean;
   /** The follower's log with the received entries, without those that conflict. Called after `holdsEntry`. */
-  mergeEntries(log: Log<Entry>, prevLogIndex: number, entries: readonly Entry[]): Log<Entry>;
+  mergeEntries(log: Log<Entry>, prevLogIndex: number, entries: readonly Entry[], state?: State): Log<Entry>;
   /** The index that a follower acknowledges. Called when it has accepted an AppendEntries. */
   matchAfter(state: State, message: AppendEntries): number;
   /** The follower's new commit index. Called when it has acknowledged an AppendEntries. */
   commitAfter(state: State, message: AppendEntries): number;
   /** Saves the durable state, and then sends the reply. Called for each reply to RequestVote or AppendEntries. */
-  acknowledge(ctx: RaftCtx, to: NodeId, reply: RequestVoteReply | AppendEntriesReply): void;
+  acknowledge(ctx: RaftCtx, to: NodeId, reply: RequestVoteReply | AppendEntriesReply, state?: State): void;
   /** Whether the leader ignores an AppendEntriesReply as too old. Called for each one. */
   isReplyOfEarlierTerm(state: State, reply: AppendEntriesReply): boolean;
   /** A follower's new `matchIndex`. Called on the leader for each reply of the current term. */
-  matchAfterReply(known: number, reply: AppendEntriesReply): number;
+  matchAfterReply(known: number, reply: AppendEntriesReply, state?: State): number;
   /** Whether the leader has already reacted to this mismatch. Called for each refused AppendEntries. */
   isOutdated(state: State, refusal: AppendEntriesReply, from: NodeId): boolean;
   /** The last index that counts as replicated on a peer. Called for each peer when the leader tries to commit. */
@@ -96,7 +97,7 @@ export interface Rules {
   /** The snapshot of what this node has applied. Called by `snapshotEvery` and the command `snapshot`. */
   snapshotOf(state: State, ctx: RaftCtx): Snapshot;
   /** The log without its entries up to an index. Called after a node has taken a snapshot. */
-  compact(log: Log<Entry>, index: number): Log<Entry>;
+  compact(log: Log<Entry>, index: number, state?: State): Log<Entry>;
   /** Whether a peer's next entry was compacted. Called before each send to it, once the log is compacted. */
   needsSnapshot(state: State, peer: NodeId): boolean;
   /** Whether a follower already has what a snapshot covers. Called for an InstallSnapshot. */
@@ -104,7 +105,7 @@ export interface Rules {
   /** Whether a chunk continues the snapshot that is being received. Called for an InstallSnapshot. */
   isSameSnapshot(state: State, message: InstallSnapshot): boolean;
   /** The entries that a follower keeps. Called when it installs a complete snapshot. */
-  logAfterSnapshot(log: Log<Entry>, snapshot: Snapshot): Log<Entry>;
+  logAfterSnapshot(log: Log<Entry>, snapshot: Snapshot, state?: State): Log<Entry>;
   // Membership.
   /** The sets of voters of which an election needs a majority each. The default `isQuorum` calls it. */
   electionQuorums(configuration: Configuration): Quorums;
@@ -115,7 +116,7 @@ export interface Rules {
   /** Whether the leader may append a configuration now. Called while a membership command waits. */
   mayChangeConfiguration(state: State): boolean;
   /** Whether the old and the new voters both have a live majority. Called by `strictReconfigCheck`. */
-  keepsLiveQuorum(before: readonly NodeId[], after: readonly NodeId[], live: readonly NodeId[]): boolean;
+  keepsLiveQuorum(before: readonly NodeId[], after: readonly NodeId[], live: readonly NodeId[], state?: State): boolean;
   /** Whether this node may start an election. Called at its election timeout, and for a TimeoutNow. */
   mayCampaign(state: State, ctx: RaftCtx): boolean;
   /** Whether a leader steps down because its removal is committed. Called as a membership change advances. */

@@ -3,8 +3,16 @@ import type { AnyMessage, AnyProtocol, Ctx, Protocol } from "../protocol.ts";
 import { isRecord } from "../data/is-record.ts";
 import { withOwnClaims } from "./variants/claims.ts";
 import { withInheritance } from "./variants/inheritance.ts";
-import type { WrittenInvariant } from "./invariants/invariant.ts";
+import type { Invariant, WrittenInvariant } from "./invariants/invariant.ts";
 import { withPartsOutside, type SystemCtx } from "./parts.ts";
+
+/**
+ * TypeScript infers no type argument once some are given, so `Shown` is often unknown. An invariant that is written in
+ * place then sees the fields of `State`, and any others that `inspect` may add. One that has its own type keeps it.
+ */
+type InvariantOf<State, Shown> = unknown extends Shown
+  ? WrittenInvariant<Readonly<State> & { readonly [derived: string]: any }> | Pick<Invariant, "name" | "summary">
+  : WrittenInvariant<Shown>;
 
 /** Declares a protocol: it returns what it is given, with its types checked. */
 export function defineProtocol<
@@ -23,7 +31,7 @@ export function defineProtocol<
     Rules,
     Shown,
     Ctx<Message, Timer, Options, Rules>,
-    WrittenInvariant<Shown>
+    InvariantOf<State, Shown>
   >,
 ): Protocol<State, Message, Timer, Options, Rules, Shown, Ctx<Message, Timer, Options, Rules>>;
 export function defineProtocol(protocol: unknown): AnyProtocol {
@@ -50,7 +58,7 @@ export function defineSystem<
     Rules,
     Shown,
     SystemCtx<Message, Timer, Options, Rules>,
-    WrittenInvariant<Shown>
+    InvariantOf<State, Shown>
   >,
 ): Protocol<State, Message, Timer, Options, Rules, Shown, SystemCtx<Message, Timer, Options, Rules>>;
 export function defineSystem(protocol: unknown): AnyProtocol {

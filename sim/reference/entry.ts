@@ -31,6 +31,10 @@ export interface StateType {
   readonly records: readonly { readonly name: string; readonly fields: readonly StateField[] }[];
 }
 
+export interface MessageType extends Listed {
+  readonly fields: readonly StateField[];
+}
+
 export interface ProtocolEntry extends Listed {
   readonly kind: "protocol";
   readonly resembles: readonly string[];
@@ -48,6 +52,13 @@ export interface ProtocolEntry extends Listed {
   readonly contract: readonly Listed[];
   readonly invariants: readonly Listed[];
   readonly state?: StateType | undefined;
+  /** The state that handlers and rules get. Only a bundled protocol has it. */
+  readonly handlerState?: StateType | undefined;
+  /** Of a user's protocol, these and the timers have only their names. */
+  readonly messages: readonly MessageType[];
+  /** The named records that the messages' fields mention. */
+  readonly messageRecords?: StateType["records"];
+  readonly timers: readonly Listed[];
   readonly commands: readonly Setting[];
   readonly events: readonly Listed[];
   readonly metrics: readonly (Listed & { readonly statistics: readonly string[] })[];

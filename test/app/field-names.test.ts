@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { record } from "../../sim/diagnose/failure/handlers/calls.ts";
 import { renamed, shownState, shownWrites, withPart } from "../../sim/diagnose/failure/handlers/shown.ts";
-import { stateOf } from "../../sim/reference/state.ts";
+import { stateOf } from "../../sim/reference/declared-types.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { namesField } from "../../sim/scenario/protocol/state-type.ts";
 import { applyChange, type Shown } from "../../sim/trace/change.ts";

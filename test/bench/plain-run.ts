@@ -50,7 +50,7 @@ const ledger = defineProtocol<State, Message, "beat">({
       begin: () => null,
       onChange(_, node, view) {
         const before = view.before(node)?.writes.length ?? 0;
-        return view.shown(node).writes.length < before && view.incarnation(node) === 1
+        return view.shown(node)!.writes.length < before && view.incarnation(node) === 1
           ? { message: `${node} forgot writes`, nodes: [node] }
           : undefined;
       },

@@ -104,6 +104,13 @@ describe("splitbrain describe", () => {
       expect(stdout).toContain(text);
   });
 
+  it("lists the state, the messages and the timers that a variant's handlers get, with their comments", async () => {
+    const text = async (topic: string) => (await run("raft", topic)).stdout.replace(/\s+/g, " ");
+    expect(await text("state")).toMatch(/State that handlers and rules get .* currentTerm number The latest term/);
+    expect(await text("messages")).toMatch(/Fields of RequestVoteReply term number voteGranted boolean/);
+    expect(await text("timers")).toContain("heartbeat On the leader.");
+  });
+
   it("prints a summary of a protocol, and a section or an option on request", async () => {
     const summary = (await run("kafka")).stdout;
     expect(summary.split("\n").length).toBeLessThan(50);

@@ -52,7 +52,7 @@ function listener(isBad: (got: readonly number[]) => boolean, numbers = (_: Ctx<
         name: "good",
         summary: "",
         begin: () => null,
-        onChange: (_, node, view) => (isBad(view.shown(node).got) ? { message: "bad", nodes: [node] } : undefined),
+        onChange: (_, node, view) => (isBad(view.shown(node)!.got) ? { message: "bad", nodes: [node] } : undefined),
       },
     ],
   });

@@ -8,7 +8,7 @@ import { SortedMap } from "../../sim/data/sorted-map.ts";
 import { run, type Invariant } from "../../sim/index.ts";
 import { packagePath } from "../../sim/platform/package.node.ts";
 import type { StateField, StateType } from "../../sim/reference/entry.ts";
-import { stateOf } from "../../sim/reference/state.ts";
+import { stateOf } from "../../sim/reference/declared-types.ts";
 import { namesField } from "../../sim/scenario/protocol/state-type.ts";
 
 test("the generated files have the declared types; `npm run docs` updates them", { timeout: 120_000 }, () => {

@@ -22,7 +22,7 @@ export function keepsLiveQuorum(before: readonly NodeId[], after: readonly NodeI
  */
 export function passesCheck(state: State, before: readonly NodeId[], after: readonly NodeId[], ctx: RaftCtx): boolean {
   if (!ctx.options.strictReconfigCheck) return true;
-  if (ctx.rules.keepsLiveQuorum(before, after, state.livePeers ?? [ctx.self])) return true;
+  if (ctx.rules.keepsLiveQuorum(before, after, state.livePeers ?? [ctx.self], state)) return true;
   if (state.livePeers !== null) return false;
   state.livePeers = [ctx.self];
   ctx.setTimer("liveQuorum", ctx.options.electionTimeout[1]);

@@ -15,7 +15,7 @@ export function snapshotIfDue(state: State, ctx: RaftCtx): void {
 function takeSnapshot(state: State, ctx: RaftCtx): void {
   const snapshot = Object.freeze(ctx.rules.snapshotOf(state, ctx));
   state.snapshot = snapshot;
-  state.log = ctx.rules.compact(state.log, snapshot.index - ctx.options.snapshotTrailing);
+  state.log = ctx.rules.compact(state.log, snapshot.index - ctx.options.snapshotTrailing, state);
   ctx.emit("snapshot.taken", { index: snapshot.index });
 }
 

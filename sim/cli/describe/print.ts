@@ -3,6 +3,7 @@
  * fault or a metric. It is printed as a heading followed by blocks: tables of labelled facts, and titled sections.
  * An empty block is "", and is left out.
  */
+import { equal } from "../../data/equal.ts";
 import { flowText } from "../../scenario/reading/written.ts";
 import { faultFacts } from "../../reference/fault-reference.ts";
 import { fitRows, paragraph, type Terminal } from "../output/terminal.ts";
@@ -31,7 +32,7 @@ const COUNT_COLUMNS = 28;
 
 interface Layout {
   readonly linesPerSection: number;
-  /** Leaves out the options' counterparts, and every further command but `--long`. */
+  /** Leaves out the options' counterparts, the messages and timers, and every further command but `--long`. */
   readonly isMinimal: boolean;
 }
 
@@ -68,7 +69,7 @@ function summaryIn({ linesPerSection, isMinimal }: Layout, entry: ProtocolEntry,
         ["counterparts", isMinimal ? "" : aliases(/* isAccepted */ false)],
       ];
     }
-    if (title === "guarantees") return [];
+    if (title === "guarantees" || (isMinimal && (title === "messages" || title === "timers"))) return [];
     return [[title, firstNames(namesIn(entry, title), room)]];
   });
 
@@ -188,6 +189,9 @@ function protocolSections(entry: ProtocolEntry, style: Style): string[] {
     contractSection(entry, style),
     section("Invariants", entry.invariants, style),
     ...(entry.state === undefined ? [] : stateSections(entry.state, style)),
+    ...handlerStateSections(entry, style),
+    ...messageSections(entry, style),
+    section("Timers", entry.timers, style),
     settingSection("Commands, for use in `faults`", entry.commands, style),
     section("Events, for use in `when` and `stop`", entry.events, style),
     section("Metrics", withStatistics, style),
@@ -197,16 +201,36 @@ function protocolSections(entry: ProtocolEntry, style: Style): string[] {
   ];
 }
 
+function fieldSection(title: string, fields: readonly StateField[], style: Style): string {
+  const members = fields.map((field) => ({ ...field, name: `${field.name}${field.optional ? "?" : ""}` }));
+  return settingSection(title, members, style);
+}
+
+const recordSections = (records: StateType["records"], style: Style): string[] =>
+  records.map(({ name, fields }) => fieldSection(`Fields of ${name}`, fields, style));
+
+/** Nothing if invariants see the same fields, and no record that the section above has listed. */
+function handlerStateSections({ state, handlerState }: ProtocolEntry, style: Style): string[] {
+  if (handlerState === undefined || equal(handlerState.fields, state?.fields)) return [];
+
+  const records = handlerState.records.filter((record) => !state?.records.some((listed) => equal(listed, record)));
+  return [
+    fieldSection("State that handlers and rules get", handlerState.fields, style),
+    ...recordSections(records, style),
+  ];
+}
+
+/** A list of the messages, then the fields of each, and those of the records that they mention. */
+function messageSections({ messages, messageRecords = [] }: ProtocolEntry, style: Style): string[] {
+  const types = messages.flatMap(({ fields }) => fields.flatMap(({ type }) => type.split(/\W+/)));
+  const records = messageRecords.filter(({ name }) => types.includes(name));
+  return [section("Messages", messages, style), ...recordSections([...messages, ...records], style)];
+}
+
 /** The fields of a node's state. If the protocol declares no `type` for it, they were observed in a short run. */
 function stateSections({ type, fields, records }: StateType, style: Style): string[] {
-  const fieldSection = (title: string, members: readonly StateField[]): string =>
-    settingSection(
-      title,
-      members.map((field) => ({ ...field, name: `${field.name}${field.optional ? "?" : ""}` })),
-      style,
-    );
   if (type === undefined) {
-    return [fieldSection("State that an invariant can read, as a 3-second run showed it", fields)];
+    return [fieldSection("State that an invariant can read, as a 3-second run showed it", fields, style)];
   }
 
   const usage = [
@@ -218,8 +242,8 @@ function stateSections({ type, fields, records }: StateType, style: Style): stri
     "and a SortedMap as a record. A Value is any JSON value. Times are in nanoseconds. " +
     "The context has this node's previous state as `before`, and every node's state as `all`.";
   return [
-    fieldSection("State that an invariant can read", fields),
-    ...records.map((record) => fieldSection(`Fields of ${record.name}`, record.fields)),
+    fieldSection("State that an invariant can read", fields, style),
+    ...recordSections(records, style),
     paragraph(notation, style.columns),
     titled("Usage", usage, style),
   ];

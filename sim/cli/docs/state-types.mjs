@@ -17,6 +17,9 @@ function fallbackSummary(name) {
   return name.includes("NAME") ? "One field for each name of this form." : "";
 }
 
+const commentOf = (type, checker) =>
+  (type.getAliasSymbol() ?? type.getSymbol())?.getDocumentationComment(checker) ?? "";
+
 /** Prints the fields of one state type, and collects the named records that they mention. */
 class StatePrinter {
   /** @type {Map<number, { name: string, fields: object[] }>} */
@@ -42,6 +45,17 @@ class StatePrinter {
       return { name, type: text, summary, ...(isOptional && { optional: true }) };
     });
     return { fields, records: [...this.#recordsById.values()] };
+  }
+
+  /** Each member of a union of messages, by its `type`, and the records that they mention. */
+  printMessages(union) {
+    const messages = (union.isUnionType() ? union.getTypes() : [union]).flatMap((message) => {
+      const fields = this.#fieldsOf(message);
+      const name = fields.find((field) => field.name === "type")?.type.replaceAll('"', "");
+      const summary = commentOf(message, this.#checker).replace(/\s+/g, " ");
+      return name === undefined ? [] : { name, summary, fields: fields.filter((field) => field.name !== "type") };
+    });
+    return { messages, records: [...this.#recordsById.values()] };
   }
 
   #fieldsOf(type) {
@@ -150,6 +164,33 @@ function rulesOf(checker, type) {
   return Object.fromEntries(rules);
 }
 
+/** A union's members have no comments, so the comment of the type `Timer` lists them, as in "- `election`: …". */
+function timersOf(checker, union) {
+  const lines = commentOf(union, checker).split(/^\s*- /m);
+  const names = (union.isUnionType() ? union.getTypes() : [union]).map((timer) => checker.typeToString(timer));
+  return names.flatMap((quoted) => {
+    if (!quoted.startsWith('"')) return [];
+    const name = JSON.parse(quoted);
+    const start = `\`${name}\`:`;
+    const line = lines.find((text) => text.startsWith(start)) ?? "";
+    return { name, summary: line.slice(start.length).replace(/\s+/g, " ").trim() };
+  });
+}
+
+/** By the name of each protocol in `BundledTypes`: the state, the messages and the timers that its handlers get. */
+function handlerTypesOf(checker, bundledTypes) {
+  return checker.getPropertiesOfType(bundledTypes).map((protocol) => {
+    const members = checker.getPropertiesOfType(checker.getTypeOfSymbol(protocol));
+    const typeOf = (member) => checker.getTypeOfSymbol(members.find(({ name }) => name === member));
+    return {
+      name: protocol.name,
+      state: new StatePrinter(checker).print(typeOf("state")),
+      ...new StatePrinter(checker).printMessages(typeOf("message")),
+      timers: timersOf(checker, typeOf("timer")),
+    };
+  });
+}
+
 function readTypes(root) {
   const api = new API({ cwd: root });
   try {
@@ -164,6 +205,7 @@ function readTypes(root) {
     const endingIn = (suffix) => exported.filter(({ name }) => name.endsWith(suffix));
     return {
       states: endingIn("Shown").map(({ name, type }) => ({ name, ...new StatePrinter(checker).print(type) })),
+      handlerTypes: handlerTypesOf(checker, endingIn("BundledTypes")[0].type),
       ruleTypes: endingIn("Rules").map(({ name, type }) => ({ name, rules: rulesOf(checker, type) })),
     };
   } finally {
@@ -192,11 +234,12 @@ function fileText(types, valueOf) {
  * @returns {Record<string, string>}
  */
 export function stateTypeFiles(root) {
-  const { states, ruleTypes } = readTypes(root);
+  const { states, handlerTypes, ruleTypes } = readTypes(root);
   return {
     "sim/reference/state-types.json": fileText(states, ({ fields, records }) => ({ fields, records })),
     "sim/scenario/protocol/state-fields.json": fileText(states, ({ fields }) => fields.map(({ name }) => name)),
     "sim/scenario/protocol/nested-fields.json": fileText(states, nestedFieldNames),
+    "sim/reference/handler-types.json": fileText(handlerTypes, ({ name: _, ...types }) => types),
     "sim/reference/rule-summaries.json": fileText(ruleTypes, ({ rules }) => rules),
   };
 }
