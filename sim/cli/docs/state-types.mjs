@@ -60,7 +60,9 @@ class StatePrinter {
 
   #fieldsOf(type) {
     const checker = this.#checker;
-    const named = checker.getPropertiesOfType(type).map((property) => {
+    // A property whose key is a symbol only brands a type, and its name has an id that changes between runs.
+    const properties = checker.getPropertiesOfType(type).filter(({ name }) => !name.startsWith("__@"));
+    const named = properties.map((property) => {
       const isOptional = (property.flags & SymbolFlags.Optional) !== 0;
       return {
         name: property.name,
