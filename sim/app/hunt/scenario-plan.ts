@@ -56,6 +56,8 @@ export interface PlannedHunt {
 export interface HuntTarget extends LoadOptions {
   readonly budget: number | undefined;
   readonly mostEvents: number;
+  /** The CPU time that one handler may take. */
+  readonly stallMs?: number | undefined;
   /** Varies whatever the scenario does not state. A hunt of a protocol always does. */
   readonly vary?: boolean | undefined;
   /** How many times each run repeats a test's workload. */

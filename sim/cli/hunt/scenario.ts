@@ -22,7 +22,7 @@ import { faultCountText } from "../../explain/remarks/pins.ts";
 import { programName } from "../../platform/program.ts";
 
 /** The hunt's options from the command line, apart from the scenario's name. */
-export function targetOf(args: Args, { budget, mostEvents, quiet, runs }: HuntSettings): HuntTarget {
+export function targetOf(args: Args, { budget, mostEvents, stallMs, quiet, runs }: HuntSettings): HuntTarget {
   if (args.flag("long-faults") && args.flag("no-long-faults")) {
     throw new UsageError("--long-faults and --no-long-faults cannot be used together");
   }
@@ -30,6 +30,7 @@ export function targetOf(args: Args, { budget, mostEvents, quiet, runs }: HuntSe
     ...loadOptionsOf(args),
     budget,
     mostEvents,
+    stallMs,
     runs,
     rounds: args.whole("rounds", 1, 1_000),
     vary: args.flag("vary"),
