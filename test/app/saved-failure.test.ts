@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { packagePath } from "../../sim/platform/package.node.ts";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";
+import { folderWith } from "../cli/hunting.ts";
 
 const FILES = {
   "src/variant.mjs": `import { extend } from "splitbrain";
@@ -33,4 +34,32 @@ test("a variant's failure names its module and that of its invariants", { timeou
 
   const { code, stdout } = await splitbrain(["run", `.splitbrain/${name}`, "--no-trace"], { cwd });
   expect([code, stdout]).toEqual([1, expect.stringContaining("“no election” is violated")]);
+});
+
+const flag = (isSet: boolean) => `import { defineInvariant, defineProtocol } from "splitbrain";
+  export default defineProtocol({
+    name: "flag",
+    boot: () => ({ isSet: ${isSet} }),
+    onMessage: {},
+    onRequest: {},
+    invariants: [defineInvariant("never set", ({ isSet }) => !isSet)],
+  });`;
+
+test.each([
+  ["copy", flag(true)],
+  ["spread", 'import flag from "./flag.mjs"; export default { ...flag, boot: () => ({ isSet: true }) };'],
+])("the failure of a %s that keeps its protocol's name does not name the original", { timeout: 60_000 }, (_, bug) => {
+  const cwd = folderWith({
+    "flag.mjs": flag(false),
+    "bug.mjs": bug,
+    "bug.test.mjs": `import { assertProperty } from "splitbrain";
+      import store from "./bug.mjs";
+      await assertProperty(store, { search: "basic", runs: 1 });`,
+  });
+  mkdirSync(join(cwd, "node_modules"));
+  symlinkSync(packagePath(), join(cwd, "node_modules/splitbrain"), "junction");
+
+  spawnSync(process.execPath, ["bug.test.mjs"], { cwd });
+  const name = readdirSync(join(cwd, ".splitbrain")).find((file) => file.endsWith(".failure.yaml"))!;
+  expect(readFileSync(join(cwd, ".splitbrain", name), "utf8")).toContain("\nprotocol: ../bug.mjs\n");
 });

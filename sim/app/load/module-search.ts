@@ -12,6 +12,9 @@ const DEFINITION =
   /(?:\bdefine(?:Protocol|System|Node|Crdt|Architecture)|\b(?:raft|multiPaxos|viewstamped|epaxos|hotStuff)With|(?<![\w.])extend)\s*[<(]/g;
 /** Captures the path in `from "./a.ts"` or `import("../b")`. */
 const RELATIVE_IMPORT = /\b(?:from|import)\s*\(?["'](\.{1,2}(?:\/[^"']*)?)["']/g;
+/** These capture `store` in `import store from "./a.ts"` and in `assertProperty(store)`. */
+const DEFAULT_IMPORT = /\bimport\s+([\w$]+)[^;"']*\bfrom\s*["'][^"']+["']/g;
+const PROPERTY_CALL = /\bassertProperty\(\s*([\w$]+)\s*[,)]/g;
 export const TEST_FILE = /\.(test|spec)\.\w+$/;
 
 const statOf = (path: string) => builtin("fs").statSync(path, { throwIfNoEntry: false });
@@ -34,14 +37,14 @@ export function importsOf(path: string, text: string): string[] {
 }
 
 /**
- * The paths and texts of the folder's modules, which include the test, and of the files that they import. Empty if one
+ * The paths and texts of the folder's modules, or of those in `only`, and of the files that they import. Empty if one
  * cannot be read: the caller then reports an unknown protocol.
  */
-export function modulesFrom(folder: string): [path: string, text: string][] {
+export function modulesFrom(folder: string, only?: readonly string[]): [path: string, text: string][] {
   const { readdirSync, readFileSync } = builtin("fs");
   const modules: [string, string][] = [];
   try {
-    const names = readdirSync(folder).sort();
+    const names = only ?? readdirSync(folder).sort();
     const paths = new Set(names.map((name) => builtin("path").resolve(folder, name)).filter(isModule));
     // The loop also visits the paths that it adds.
     for (const path of paths) {
@@ -59,15 +62,42 @@ export function modulesFrom(folder: string): [path: string, text: string][] {
 const quotes = (text: string, name: string): boolean =>
   ['"', "'", "`"].some((quote) => text.includes(quote + name + quote));
 
+export interface DefiningFile {
+  readonly path: string;
+  /** It can be loaded as the protocol's module, because it has only one protocol and is not a test. */
+  readonly isAlone: boolean;
+}
+
 /**
- * The files that may define the protocol. `isAlone` says that one can be loaded as its module, because it defines only
- * one protocol and is not a test.
+ * The files that may have the protocol of this test. A copy of a module often keeps the protocol's name, so the test's
+ * own text decides first: the default imports that it passes to `assertProperty`, and then anything that it imports.
  */
-export function filesDefining(name: string, folder: string): { path: string; isAlone: boolean }[] {
+export function filesTestedBy(test: string, name: string): DefiningFile[] {
+  const folder = builtin("path").dirname(test);
+  const imported = modulesFrom(folder, [test]);
+  const [, text = ""] = imported[0] ?? [];
+
+  const passedNames = [...text.matchAll(PROPERTY_CALL)].map(([, identifier]) => identifier);
+  const passed = [...text.matchAll(DEFAULT_IMPORT)]
+    .filter(([, identifier]) => passedNames.includes(identifier))
+    .flatMap(([statement]) => importsOf(test, statement))
+    .filter((path) => definitionsIn(modulesFrom(folder, [path]), name).length > 0);
+  if (passed.length > 0) return passed.map((path) => ({ path, isAlone: true }));
+
+  const defining = definitionsIn(imported, name);
+  return defining.length > 0 ? defining : filesDefining(name, folder);
+}
+
+/** The files of a folder, and their imports, that may define the protocol. */
+export function filesDefining(name: string, folder: string): DefiningFile[] {
   const namesake = moduleExtensions.map((ending) => builtin("path").resolve(folder, name + ending)).find(isFile);
   if (namesake !== undefined) return [{ path: namesake, isAlone: true }];
 
-  return modulesFrom(folder).flatMap(([path, text]) => {
+  return definitionsIn(modulesFrom(folder), name);
+}
+
+function definitionsIn(modules: readonly [path: string, text: string][], name: string): DefiningFile[] {
+  return modules.flatMap(([path, text]) => {
     const definitions = text.match(DEFINITION)?.length ?? 0;
     if (definitions === 0 || !quotes(text, name)) return [];
     return { path, isAlone: definitions === 1 && !TEST_FILE.test(path) };

@@ -4,15 +4,22 @@
  */
 import { dirname, resolve } from "node:path";
 import { UsageError } from "../../input/usage-error.ts";
-import { filesDefining, importsOf, isFile, modulesFrom, specifierOf, TEST_FILE } from "./module-search.ts";
+import {
+  filesDefining,
+  filesTestedBy,
+  importsOf,
+  isFile,
+  modulesFrom,
+  specifierOf,
+  TEST_FILE,
+} from "./module-search.ts";
 import { rootsFor } from "./project.node.ts";
 
 /** The comment in which `assertProperty` records its test's path in a scenario. */
 const TEST_LINE = /^# test: (.+)$/m;
 
 /** The module's path from `folder`; undefined if there is none. Throws a UsageError if the user must choose. */
-function moduleDefining(name: string, folder: string): string | undefined {
-  const found = filesDefining(name, folder);
+function moduleDefining(name: string, folder: string, found = filesDefining(name, folder)): string | undefined {
   const files = found.map(({ path }) => specifierOf(path, folder));
   if (found.length <= 1 && found[0]?.isAlone !== false) return files[0];
   throw new UsageError(
@@ -29,7 +36,7 @@ export function moduleFor(name: string, text: string, folder: string): string | 
   const testPath = TEST_LINE.exec(text)?.[1];
   const candidates = testPath ? rootsFor(folder).map((root) => resolve(root, testPath)) : [];
   const test = candidates.find(isFile);
-  const found = test && moduleDefining(name, dirname(test));
+  const found = test && moduleDefining(name, dirname(test), filesTestedBy(test, name));
   if (!test || !found) return moduleDefining(name, folder);
   return specifierOf(resolve(dirname(test), found), folder);
 }
