@@ -121,7 +121,7 @@ export default defineProtocol<State, Message, Timer, { fixed: boolean }>({
       fields: ["role", "term"],
       begin: () => new Map(),
       onChange(leaders, node, view) {
-        const { role, term } = view.shown(node);
+        const { role, term } = view.shown(node)!;
         if (role !== "leader") return undefined;
         const first = leaders.get(term) ?? node;
         leaders.set(term, first);

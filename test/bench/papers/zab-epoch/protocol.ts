@@ -139,7 +139,7 @@ export default defineProtocol<State, Message, "election" | "ping", { fixed: bool
       fields: ["delivered"],
       begin: (): number[] => [],
       onChange(order, node, view) {
-        const { history, delivered } = view.shown(node);
+        const { history, delivered } = view.shown(node)!;
         const at = history
           .slice(0, delivered)
           .findIndex(({ value }: Transaction, index: number) => (order[index] ??= value) !== value);
