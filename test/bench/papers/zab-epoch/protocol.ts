@@ -146,7 +146,7 @@ export default defineProtocol<State, Message, "election" | "ping", { fixed: bool
         return at < 0
           ? undefined
           : {
-              message: `${node} delivers ${history[at].value} at ${at}, but ${order[at]} was delivered there`,
+              message: `${node} delivers ${history[at]!.value} at ${at}, but ${order[at]} was delivered there`,
               nodes: [node],
             };
       },
