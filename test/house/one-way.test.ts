@@ -56,7 +56,7 @@ test("one function adds a fix and an answer to a result", () => {
 test("only a job turns a seed into an outcome, and only one function writes a failure's replay", () => {
   expect(using(/\brunScenario\((seed|\{ \.\.\.seed)/)).toEqual([
     // It only checks that a run repeats.
-    "sim/app/property/search.ts",
+    "sim/app/property/job.ts",
     "sim/campaign/jobs/outcome.ts",
     "sim/campaign/jobs/own-run.ts",
     "sim/campaign/search/run-proposal.ts",
@@ -67,7 +67,7 @@ test("only a job turns a seed into an outcome, and only one function writes a fa
 test("proposers run nothing, and only the scheduler and the confirmation run their proposals", () => {
   expect(using(/\brunProposal\(/)).toEqual([
     "sim/campaign/search/confirm/overload.ts",
-    "sim/campaign/search/confirm/real-timing.ts",
+    "sim/campaign/search/confirm/slower-worlds.ts",
     "sim/campaign/search/enough-time.ts",
     "sim/campaign/search/run-proposal.ts",
     "sim/campaign/search/scheduler.ts",

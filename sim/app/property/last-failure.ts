@@ -6,7 +6,8 @@ import { load } from "../../scenario/load.ts";
 import { warn } from "../../text/warn.ts";
 import { LastFailure } from "../hunt/last-failure.ts";
 import type { WrittenPropertyOptions } from "./options.ts";
-import { planOf, failureToReport, type Found, type Property } from "./search.ts";
+import { planOf, type Property } from "./plan.ts";
+import { failureToReport, type Found } from "./job.ts";
 
 /** A test is known by its file, its protocol's name and the options that decide what may be generated. */
 export function lastFailureOf(property: Property, written: WrittenPropertyOptions, caller: Error): LastFailure {

@@ -5,7 +5,7 @@
 import type { Failure, Job, Outcome } from "../jobs/job.ts";
 import { hasOtherMessage } from "../shrink/message.ts";
 import type { FoundFailure } from "./tally.ts";
-import { flagsToRepeat } from "../search/budget.ts";
+import { flagsToRepeat } from "../search/budget/position.ts";
 
 /** One of a run's failures, when it is first seen. */
 export function foundFailure(failure: Failure, { failures, digest, outputDigest }: Outcome, job: Job): FoundFailure {

@@ -23,18 +23,28 @@ export function scenarioOf(
   protocols: Registry,
   faults = faultsOfSeed(plan, job.seed, protocols),
 ): Scenario {
-  if (job.isAsWritten) return scenarioOf(planFor(plan, job), { ...job, isAsWritten: false }, protocols, []);
-  if (plan.swarm !== undefined) return swarmScenario(plan, job, protocols);
+  // Besides its runs with added faults, a hunt runs the user's file once as it is.
+  if (job.isAsWritten) return writtenScenario(planFor(plan, job), job, protocols, []);
 
+  return plan.swarm === undefined ? writtenScenario(plan, job, protocols, faults) : swarmScenario(plan, job, protocols);
+}
+
+function writtenScenario(plan: CampaignPlan, job: Job, protocols: Registry, faults: readonly Override[]): Scenario {
   const { seed } = job;
+
+  // A later override wins.
   const overrides = [
     // A question's cells show what each setting costs, and some break a guarantee on purpose.
     ...(plan.question === undefined ? [] : [GUARANTEES_OFF]),
+    // What all runs share, such as the options that a mutant needs.
     ...plan.overrides,
+    // Real programs of neighbouring seeds start alike, so that their runs can share snapshots.
     ...bootOf(plan, seed),
     ...restartsOf(plan, seed),
+    // What a hunt chooses for this seed.
     ...variedBy(plan, seed),
     ...faults,
+    // A sweep's cell.
     ...(job.overrides ?? []),
   ];
   const source = { text: plan.text, file: plan.file, protocols, writtenBy: plan.storedBy };

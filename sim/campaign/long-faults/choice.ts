@@ -2,7 +2,7 @@
  * Decides which seeds have an additional run with long faults, and of which kind. Such a run outlasts a long timer
  * that the seed's own run set. It has either one long outage, or the usual fault patterns scaled to that timer.
  *
- * These runs are expensive, so they have a budget of steps (`../search/budget.ts`).
+ * These runs are expensive, so they have a budget of steps (`../search/budget/long-faults.ts`).
  *
  * - A timescale is the unit of a generated run's times: about how long the protocol takes to react to a fault.
  * - The first few seeds of a hunt are "early", and may borrow steps.
@@ -26,7 +26,7 @@ import { ifAllowed, ifValid, regenerated, withOutage } from "./scenarios.ts";
 import type { Watched } from "./timers.ts";
 import { assumedLimitNs, LONG_TIMER } from "../../scenario/contract/assumptions.ts";
 import type { SeedContext } from "../jobs/outcome.ts";
-import { longFaultBudget, type LongFaultBudget } from "../search/budget.ts";
+import { longFaultBudget, type LongFaultBudget } from "../search/budget/long-faults.ts";
 
 /** Generating, loading and checking a scenario costs about as much as this many events. */
 const SETUP_EVENTS = 2_000;

@@ -26,7 +26,7 @@ export interface Proposal {
   readonly mostEvents?: number;
   /** The user's checks that the proposer took out of the scenario, each with its reason. */
   readonly dropped?: readonly CheckGap[];
-  /** True: an error gives no run, as when a program reaches something that is not simulated. */
+  /** True: an error discards the run, as when a program reaches something that is not simulated. */
   readonly ignoresErrors?: boolean;
   /** Without it the run is a trial, which only its proposer sees. */
   readonly countsAs?: Counting;

@@ -1,43 +1,60 @@
-/** The one function that runs a proposed scenario. */
+/**
+ * The one function that runs a proposed scenario. Two things make such a run cheap:
+ *
+ * - Its *quick* form, with shorter deadlines, runs first. Most runs pass that, and need no more time.
+ * - Unless the proposal wants a *full* run, it is *lean*: it skips the trace, and the metrics that no check reads.
+ */
 import { SlowRunError } from "../../run/driving/patience.ts";
-import type { RunOptions } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { withDropped } from "../checks/plan.ts";
-import { branchOf } from "../jobs/branches.ts";
-import { FULL_RUN, leanOptions, NOTHING, runScenario, type RunSummary } from "../jobs/outcome.ts";
+import { branchOf, type Attempt } from "../jobs/branches.ts";
+import { FULL_RUN, leanOptions, NOTHING, runScenario, type RunSummary, type SeedContext } from "../jobs/outcome.ts";
 import { readData, writeData } from "../shrink/data.ts";
 import type { Proposal } from "./proposer.ts";
-import type { SeedContext } from "../jobs/outcome.ts";
 
-/** Undefined if the proposal has no valid scenario. */
+/** Undefined if there was no run, because the proposal has no valid scenario. */
 export function runProposal(seed: SeedContext, proposal: Proposal): RunSummary | undefined {
-  const quickRun = proposal.quick && runForm(seed, proposal.quick, { ...proposal, isFull: false });
-  if (quickRun?.kind === "pass" || quickRun?.kind === "endless") return quickRun;
-
-  // A missed short deadline proves nothing, so the real deadlines decide.
-  const scenario = proposal.scenario();
-  const run = scenario && runForm(seed, scenario, proposal);
-  return run && withText(run, scenario);
-}
-
-function runForm(seed: SeedContext, scenario: Scenario, proposal: Proposal): RunSummary | undefined {
-  const mostEvents = Math.min(seed.plan.mostEvents, Math.ceil(proposal.mostEvents ?? Infinity));
-  const plan = { ...withDropped(seed.plan, proposal.dropped ?? []), mostEvents };
-
-  const options = proposal.isFull ? FULL_RUN : leanOptions(seed);
-  const savedBoots = plan.savesBoots && !proposal.isFull && { onSavedBoot: () => undefined };
-  const run = (programs?: RunOptions["programs"]): RunSummary =>
-    runScenario({ ...seed, plan }, scenario, { ...options, programs: programs && { ...programs, ...savedBoots } });
-
+  const limited = withLimitsOf(proposal, seed);
   try {
-    const mayUseSnapshots = !proposal.isFull && scenario.world.bootSeed !== undefined;
-    return (mayUseSnapshots ? branchOf(run).result : undefined) ?? run();
+    return runForms(limited, proposal);
   } catch (error) {
     // A run that is too slow must not take the verdict from the seed's own run.
     if (error instanceof SlowRunError) return { ...NOTHING, kind: "endless" };
-    if (proposal.ignoresErrors) return undefined;
+    if (proposal.ignoresErrors) return { ...NOTHING, kind: "error" };
     throw error;
   }
+}
+
+function withLimitsOf({ mostEvents = Infinity, dropped = [] }: Proposal, seed: SeedContext): SeedContext {
+  const plan = withDropped(seed.plan, dropped);
+  return { ...seed, plan: { ...plan, mostEvents: Math.min(plan.mostEvents, Math.ceil(mostEvents)) } };
+}
+
+function runForms(seed: SeedContext, proposal: Proposal): RunSummary | undefined {
+  if (proposal.quick !== undefined) {
+    const quickRun = runLean(seed, proposal.quick);
+    // A missed short deadline proves nothing. A run that did not end would not end with longer ones either.
+    if (quickRun.kind === "pass" || quickRun.kind === "endless") return quickRun;
+  }
+
+  const scenario = proposal.scenario();
+  if (scenario === undefined) return undefined;
+
+  const run = proposal.isFull ? runScenario(seed, scenario, FULL_RUN) : runLean(seed, scenario);
+  return withText(run, scenario);
+}
+
+/** Real programs resume from a snapshot if their runs share a boot (`jobs/branches.ts`). */
+function runLean(seed: SeedContext, scenario: Scenario): RunSummary {
+  const options = leanOptions(seed);
+  if (scenario.world.bootSeed === undefined) return runScenario(seed, scenario, options);
+
+  const savedBoots = seed.plan.savesBoots ? { onSavedBoot: () => undefined } : {};
+  const fromSnapshot: Attempt = (programs) =>
+    runScenario(seed, scenario, { ...options, programs: { ...programs, ...savedBoots } });
+
+  // A run from a snapshot has no result if it threw, and the snapshot may be the cause.
+  return branchOf(fromSnapshot).result ?? runScenario(seed, scenario, options);
 }
 
 /** Gives each failure the scenario's text, because the seed alone does not reproduce this run. */

@@ -13,7 +13,7 @@
  * | services' | in a hunt of services, only this: an outage that outlasts a service's timer |
  *
  * The seed's own scenario is the same in every hunt, and its run shows the proposers which timers the protocol sets.
- * `budget.ts` says how many steps each of them gets. A new idea is seldom a new proposer: it is a range
+ * `budget/` says how many steps each of them gets. A new idea is seldom a new proposer: it is a range
  * (`ranges/table.ts`) or a move of the aimed walks (`../aim/moves/table.ts`).
  */
 import type { HuntReport } from "../hunt/tally.ts";
@@ -45,31 +45,35 @@ export function searchSeed(seed: SeedContext): SeedOutcome {
   // Releases differ in their proposers, so the check of a journal repeats only the seed's own run.
   if (seed.job.recorded) return withEnoughTime(seed, runOwnScenario(seed));
 
-  // A bare counterexample is shorter than any other, so those sequences come first.
+  // A counterexample without a network is shorter than any other, so bare sequences come before the seed's own run.
   const bare = takeTurn(seed, bareSequences(seed), NOTHING);
-  if (bare.kind === "fail") return { ...bare, violation: undefined, additionalChecks: undefined };
+  if (bare.kind === "fail") return bare;
 
   const ownRun = withEnoughTime(seed, runOwnScenario(seed));
   let outcome = ownRun;
   for (const proposer of proposersOf(seed)) {
-    if (outcome.kind !== "pass" && outcome.kind !== "unknown") break;
-    outcome = takeTurn(seed, proposer.propose({ seed, ownRun }), outcome);
+    const mayGoOn = outcome.kind === "pass" || outcome.kind === "unknown";
+    if (mayGoOn) outcome = takeTurn(seed, proposer.propose({ seed, ownRun }), outcome);
   }
+
+  // A failure replaces the outcome, so what the bare sequences tried is added last.
   return withEffort(outcome, { counts: bare.operations, checkGaps: bare.checkGaps });
 }
 
+/** Runs each proposal, and passes the run back to its proposer. Returns the seed's outcome with those runs. */
 function takeTurn(seed: SeedContext, proposals: Proposals, before: SeedOutcome): SeedOutcome {
   let outcome = before;
   let next = proposals.next();
   while (!next.done) {
-    const { countsAs } = next.value;
-    const run = runProposal(seed, next.value);
+    const proposal = next.value;
+    const run = runProposal(seed, proposal);
 
-    if (countsAs !== undefined) outcome = fold(outcome, run, countsAs);
+    if (proposal.countsAs !== undefined) outcome = fold(outcome, run, proposal.countsAs);
     if (outcome.kind === "fail") return outcome;
     next = proposals.next(run);
   }
 
+  // At its end, a proposer returns what else it did, such as the number of walks that it took.
   const efforts = next.value ?? [];
   return efforts.reduce(withEffort, outcome);
 }

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import type { HuntResult } from "../../../sim/app/hunt/result.ts";
 import { aimedCluster } from "../../../sim/campaign/aim/cluster.ts";
-import { aimedSteps } from "../../../sim/campaign/search/budget.ts";
+import { aimedSteps } from "../../../sim/campaign/search/budget/walks.ts";
 import { featuresNeededBy } from "../../../sim/scenario/contract/features.ts";
 import { generationOf, swarmPlan } from "../../../sim/campaign/swarm/plan.ts";
 import { Stream } from "../../../sim/kernel/stream.ts";

@@ -101,3 +101,16 @@ test("it does not run if the protocol's plan chooses the keys", () => {
   const planned = gossip(true, Infinity, { plan: () => ({ workload: { keys: { count: 2 } } }) });
   expect(proposalsOf(runsOf(planned))).toEqual([]);
 });
+
+test("a backlog excuses an invariant's `onEnd`, with a gap, and not its other hooks", () => {
+  const violation = () => ({ message: "violated", nodes: [] });
+  const withHooks = (hooks: object) => {
+    const invariants = [{ name: "checked", summary: "", begin: () => ({}), ...hooks }];
+    return underDenseLoad(runsOf({ ...gossip(false, Infinity), invariants } as AnyProtocol));
+  };
+
+  const atEnd = withHooks({ onEnd: violation });
+  expect([atEnd.first.kind, atEnd.confirmed.kind]).toEqual(["fail", "pass"]);
+  expect(atEnd.confirmed.checkGaps).toEqual([{ name: "denseLoad", reason: "discarded", detail: "overload" }]);
+  expect(withHooks({ onChange: violation, onEnd: () => undefined }).confirmed.kind).toBe("fail");
+});

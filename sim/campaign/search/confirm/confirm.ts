@@ -9,7 +9,8 @@ import type { SeedContext } from "../../jobs/outcome.ts";
 import { withText } from "../run-proposal.ts";
 import { searchSeed } from "../scheduler.ts";
 import { confirmUnderLoad } from "./overload.ts";
-import { followLead, leadIn, REAL_TIMING } from "./real-timing.ts";
+import { followLead, leadIn } from "./real-timing.ts";
+import { REAL_TIMING } from "./slower-worlds.ts";
 
 /** The seed's final outcome. It has a failure only if that was confirmed. */
 export function confirm(seed: SeedContext, searched: SeedOutcome): SeedOutcome {
@@ -17,7 +18,8 @@ export function confirm(seed: SeedContext, searched: SeedOutcome): SeedOutcome {
   const lead = leadIn(seed, outcome);
   if (lead === undefined) return outcome;
 
-  // The whole job is repeated, because its faults and checks depend on the options.
+  // A lead is a failure with shortened durations. The job is searched once more with the real ones, because its faults
+  // and checks depend on them.
   const { plan, job, protocols } = seed;
   const realSeed = { ...seed, plan: { ...plan, swarm: { ...plan.swarm!, hasRealTiming: true } } };
   const repeated = confirmUnderLoad(realSeed, searchSeed(realSeed));

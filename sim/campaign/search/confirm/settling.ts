@@ -1,65 +1,19 @@
-/**
- * Confirms a violation under a load that may be too much for a correct design. A backlog explains a missed deadline,
- * and a violated `onEnd` invariant, which assumes that the backlog is gone. It explains no violation of safety.
- *
- * - Under a steady load, such a failure counts only if the same cluster, without faults, keeps up with several times
- *   that load.
- * - Under a dense load, it counts only if the replicas still differ after they have stopped changing.
- */
+/** Finds out when the replicas of an overloaded run stop changing, so that `converged` can be checked after that. */
 import { ms } from "../../../kernel/time.ts";
 import { OBSERVERS } from "../../../observe/index.ts";
 import { comparedParts } from "../../../protocol/parts.ts";
 import { probe } from "../../../run/probe.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
-import { isLiveness } from "../../checks/generated.ts";
-import type { Failure } from "../../jobs/job.ts";
-import { readData, sectionOf, timeText, type ScenarioData } from "../../shrink/data.ts";
-import { generationOf, loadGenerated } from "../../swarm/plan.ts";
-import { withinMs } from "../../swarm/timeline.ts";
-import { discarded, fold, type SeedOutcome } from "../fold.ts";
-import type { Proposal } from "../proposer.ts";
 import type { SeedContext } from "../../jobs/outcome.ts";
-import { runProposal } from "../run-proposal.ts";
-
-/** The share of its operations that a cluster completes if it keeps up. Some are lost before it has a leader. */
-const KEEPS_UP = 0.9;
+import { readData, sectionOf, timeText } from "../../shrink/data.ts";
+import { loadGenerated } from "../../swarm/plan.ts";
+import { withinMs } from "../../swarm/timeline.ts";
 
 /** The replicas are watched for at most so many deadlines of `converged`, and so many steps. */
 const WATCH = { deadlines: 40, steps: 400_000, stepsPerSample: 100 };
 
-/** Returns the failure if it counts, and otherwise the seed's outcome without it. */
-export function confirmUnderLoad(seed: SeedContext, failed: SeedOutcome): SeedOutcome {
-  const load = failed.violation?.counting.load;
-  if (load === undefined) return failed;
-
-  const { before, counting } = failed.violation!;
-  const { invariants = [] } = generationOf(seed.plan, seed.protocols).protocol;
-  const atEnd = invariants.flatMap(({ name, onEnd }) => (onEnd === undefined ? [] : name));
-  const unsafe = failed.failures.filter(({ name }) => !isLiveness(name) && !atEnd.includes(name));
-  if (unsafe.length > 0) return { ...failed, failures: unsafe };
-
-  if (load.kind === "steady") {
-    return keepsUp(seed, load.control) ? failed : discarded(before, counting.name, "overload");
-  }
-
-  const settled = failed.failures.some(isDivergence) ? untilReplicasSettle(seed, load.scenario) : undefined;
-  const run = settled && runProposal(seed, { scenario: () => loadGenerated(seed, settled) });
-  if (run?.kind !== "fail") return fold(before, run, counting);
-
-  const divergences = run.failures.filter(isDivergence);
-  return divergences.length === 0 ? before : fold(before, { ...run, failures: divergences }, counting);
-}
-
-function keepsUp(seed: SeedContext, control: Proposal): boolean {
-  const run = runProposal(seed, control);
-  const { invoked = 0, answered = 0 } = run?.operations ?? {};
-  return run?.kind === "pass" && answered >= KEEPS_UP * invoked;
-}
-
-const isDivergence = ({ name, symptom }: Failure): boolean => name === "converged" && symptom === "diverged";
-
 /** Extends `converged` until no replica has changed for a whole deadline. Undefined if they go on changing. */
-function untilReplicasSettle(seed: SeedContext, scenario: Scenario): ScenarioData | undefined {
+export function untilReplicasSettle(seed: SeedContext, scenario: Scenario): Scenario | undefined {
   const data = readData(scenario.source);
   const expect = sectionOf(data, "expect");
   const deadlineNs = ms(withinMs(expect, "converged"));
@@ -71,7 +25,7 @@ function untilReplicasSettle(seed: SeedContext, scenario: Scenario): ScenarioDat
 
   const extensionNs = ms(Math.ceil((changedNs - workload.until) / ms(1)));
   const converged = { ...Object(expect["converged"]), within: timeText(deadlineNs + extensionNs) };
-  return { ...data, duration: timeText(duration + extensionNs), expect: { ...expect, converged } };
+  return loadGenerated(seed, { ...data, duration: timeText(duration + extensionNs), expect: { ...expect, converged } });
 }
 
 /** The start of the first period of `stillNs`, after the workload, in which no replica changes. */

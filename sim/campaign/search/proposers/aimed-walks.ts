@@ -11,7 +11,7 @@ import { fixedTiming, isUnrestricted } from "../../long-faults/scenarios.ts";
 import type { Watched } from "../../long-faults/timers.ts";
 import { generationOf, loadGenerated, statedIn } from "../../swarm/plan.ts";
 import { DEFAULT_TIMESCALE_MS } from "../../swarm/timescale.ts";
-import { aimedSteps } from "../budget.ts";
+import { aimedSteps } from "../budget/walks.ts";
 import type { Effort, Proposer } from "../proposer.ts";
 
 const NAME = "aimedWalks";

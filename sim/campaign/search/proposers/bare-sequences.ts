@@ -49,7 +49,9 @@ export function* bareSequences({ plan, job, protocols, guard }: SeedContext): Pr
   }
 
   const cause = { shape: `${failure.name}: ${failure.symptom}`, minimal, walked: undefined };
-  return [{ counts, counted: { run: { ...run!, failures: [failure] }, as: { name: NAME, cause } } }];
+  return [
+    { counts, counted: { run: { ...run!, failures: [failure] }, as: { name: NAME, cause, replacesOwnRun: true } } },
+  ];
 }
 
 function scenarioText(protocol: string, { nodes, options, schedule, steps }: BareCounterexample): string {

@@ -6,7 +6,7 @@ import { scenarioOf } from "../../jobs/scenario.ts";
 import { inSlices } from "../../jobs/slices.ts";
 import { writeData } from "../../shrink/data.ts";
 import { walkOnward } from "../../walks/onward/onward.ts";
-import { ONWARD_STEPS } from "../budget.ts";
+import { ONWARD_STEPS } from "../budget/walks.ts";
 import type { Proposer } from "../proposer.ts";
 
 export const onwardWalks: Proposer = {

@@ -1,5 +1,5 @@
 /** Proposes the runs of each range that has saved enough steps for one. */
-import { turnOfRange } from "../budget.ts";
+import { turnOfRange } from "../budget/ranges.ts";
 import type { Effort, Proposer } from "../proposer.ts";
 import { RANGES } from "../ranges/table.ts";
 

@@ -17,7 +17,7 @@ import { anyTarget, fault, type Stage } from "../../swarm/faults/patterns.ts";
 import { featuresOf } from "../../../scenario/contract/features.ts";
 import type { Generation } from "../../swarm/generate.ts";
 import { hasQuickForm, statedIn, type PlannedScenario } from "../../swarm/plan.ts";
-import { positionOf } from "../budget.ts";
+import { positionOf } from "../budget/position.ts";
 import type { Proposal } from "../proposer.ts";
 import type { SeedContext } from "../../jobs/outcome.ts";
 import { generatedWith, type Range } from "./range.ts";

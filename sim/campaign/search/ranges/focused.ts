@@ -24,15 +24,20 @@ export const focused: Range = {
   tapers: true,
 
   applies({ plan, protocols }) {
+    // `--no-walks` turns focused runs off too.
     if (plan.swarm === undefined || plan.walks === undefined) return false;
 
     const generation = generationOf(plan, protocols);
-    if ((unkeptSetting(generation.stated) ?? generation.faultLengthMs) !== undefined) return false;
+    // Like a plain walk, a focused run chooses its own workload, network and faults.
+    if (unkeptSetting(generation.stated) !== undefined) return false;
+    if (generation.faultLengthMs !== undefined) return false;
+
     return hasOwnFocus(generation) || hasSizes(generation);
   },
 
   *propose({ seed, number }) {
-    if (!hasOwnFocus(generationOf(seed.plan, seed.protocols)) && number % OPTIONS_EVERY !== 0) return;
+    const differsOnlyInOptions = !hasOwnFocus(generationOf(seed.plan, seed.protocols));
+    if (differsOnlyInOptions && number % OPTIONS_EVERY !== 0) return;
 
     // The durations keep their real ratios. With the smallest value of each, a failure would be costly to confirm with
     // the real timing, and would rarely recur there.

@@ -9,7 +9,7 @@ import { LongRuns, type LongRun } from "../../long-faults/choice.ts";
 import { failoverRun } from "../../long-faults/failover.ts";
 import { allowsLongFaults } from "../../long-faults/scenarios.ts";
 import type { Watched } from "../../long-faults/timers.ts";
-import { isOpening } from "../budget.ts";
+import { positionInRound } from "../budget/position.ts";
 import { inBothForms, type Proposal } from "../proposer.ts";
 import type { Range } from "./range.ts";
 
@@ -34,7 +34,7 @@ export const failover: Range = {
   applies: ({ plan }) => plan.longFaults !== undefined,
 
   *propose({ seed, ownRun: { watched, slowStart, events } }) {
-    const isDue = seed.job.isAlone ?? isOpening(seed.job, FAILOVERS);
+    const isDue = seed.job.isAlone || positionInRound(seed.job) <= FAILOVERS;
     if (!isDue || slowStart !== undefined || !allowsLongFaults(seed.plan, watched)) return;
 
     const longRun = failoverRun(seed, watched, events);
