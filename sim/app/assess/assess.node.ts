@@ -17,7 +17,7 @@ import { prepareFolder, writeWhole } from "../files/output.node.ts";
 import { savedText } from "../files/scenario-file.node.ts";
 import type { CampaignSettings } from "../hunt/settings.ts";
 import { loadSource, type LoadOptions } from "../load/load-scenario.node.ts";
-import { located, plannedModules, type LoadedScenario } from "../load/loaded.ts";
+import { located, plannedModules, slugFor, type LoadedScenario } from "../load/loaded.ts";
 import { expectShortRuns } from "../run/engine.node.ts";
 import { runSweep } from "../sweep/campaign.node.ts";
 import { assessOn, type Assessor } from "./assess.ts";
@@ -99,7 +99,7 @@ export async function assess(target: AssessTarget, settings: CampaignSettings, c
   const loaded = await loadSource(source, { ...target, images: undefined });
   const { scenario, registry } = loaded;
   const { budget, mostEvents, folder } = settings;
-  const slug = `${loaded.slug ?? slugOf(scenario.name)}${scenario.mutant ? `-${slugOf(scenario.mutant)}` : ""}`;
+  const slug = slugFor(loaded);
   const common = { file: source.file, runs: target.runs ?? USUAL_SEEDS, budget, mostEvents, ...plannedModules(loaded) };
   // Returns a function that cleans up if the assessment fails.
   const removeFolder = prepareFolder(folder);

@@ -2,7 +2,6 @@
  * Turns the arguments of `assess` into a scenario. One argument may name a scenario, a bundled protocol or a protocol's
  * module. Otherwise they are a real system's configuration files. For anything but a scenario, one is generated.
  */
-import { statSync } from "node:fs";
 import { basename, isAbsolute, resolve } from "node:path";
 import { protocols } from "../../../protocols/index.ts";
 import { isModuleName, moduleExtensions } from "../../input/module-name.ts";
@@ -14,6 +13,7 @@ import { didYouMean } from "../../scenario/reading/diagnostics.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import { slugOf } from "../../text/slug.ts";
 import { isScenario } from "../load/configuration-file.ts";
+import { isFile } from "../load/module-search.ts";
 import { findScenario } from "../load/namesake.node.ts";
 import { bundledScenarios, readBeside, type ScenarioSource } from "../load/scenario-source.node.ts";
 import { readText } from "../load/text-file.node.ts";
@@ -31,8 +31,6 @@ export interface AssessedSource extends ScenarioSource {
   /** Set if the user has no scenario, so a remedy is given in the real system's words. */
   readonly derivation?: Derivation;
 }
-
-const isFile = (name: string): boolean => statSync(name, { throwIfNoEntry: false })?.isFile() === true;
 
 /** A generated scenario for the protocol and the given files. Its `slug` is a short name from the first of them. */
 function generated(protocol: string, given: GivenFiles, overrides: readonly Override[]): AssessedSource {

@@ -1,5 +1,6 @@
 /** The folder for what a run leaves, and its files: all are written beside their place, and put into it when all are whole. */
-import { accessSync, closeSync, constants, existsSync, mkdirSync, openSync, readdirSync, rmdirSync, rmSync, statSync, writeFileSync, writeSync } from "node:fs";
+import { accessSync, closeSync, constants, existsSync, mkdirSync, openSync, readdirSync, rmdirSync, rmSync, statSync,
+  writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { getSystemErrorMap } from "node:util";
 import type { HistoryEvent } from "../../check/history.ts";
@@ -174,8 +175,7 @@ function writeLines(path: string, history: Iterable<HistoryEvent>): void {
   const file = openSync(path, "w");
   let lines: string[] = [];
   const write = (): void => {
-    const bytes = Buffer.from(lines.join(""));
-    for (let done = 0; done < bytes.length; ) done += writeSync(file, bytes, done);
+    writeFileSync(file, lines.join(""));
     lines = [];
   };
   try {

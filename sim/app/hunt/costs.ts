@@ -6,6 +6,7 @@ import { isAborted } from "../../campaign/hunt/as-written.ts";
 import { runJob } from "../../campaign/jobs/run-job.ts";
 import { seedAt } from "../../campaign/jobs/seeds.ts";
 import { watchdog } from "../../campaign/workers/watchdog.ts";
+import { getOrAdd } from "../../data/maps.ts";
 import { wallMs } from "../../platform/clock.ts";
 import { withoutConsole } from "../../platform/console.ts";
 import { hostingOf } from "../../run/subject.ts";
@@ -60,10 +61,7 @@ class Stopwatch implements CostMeter {
 
   stop(kind: CostKind, name: string): void {
     const tookMs = wallMs() - this.#startMs;
-    const key = `${kind} ${name}`;
-    const total = this.#totals.get(key) ?? { kind, name, ms: 0 };
-    total.ms += tookMs;
-    this.#totals.set(key, total);
+    getOrAdd(this.#totals, `${kind} ${name}`, () => ({ kind, name, ms: 0 })).ms += tookMs;
   }
 
   sharesOf(wholeMs: number): Cost[] {

@@ -1,6 +1,7 @@
 /** Words a hunt's ledger for `assertProperty` and `verify`, and its missing evidence for the command line. */
 import { notTestedText, propertyGaps } from "../../campaign/checks/report.ts";
 import type { LedgerEntry } from "../../campaign/tally/ledger.ts";
+import { capitalized } from "../../text/capitalized.ts";
 import { countOf } from "../../text/units.ts";
 import type { HuntResult } from "./result.ts";
 
@@ -14,8 +15,7 @@ export function whyUntested(result: Pick<Concluded, "ledger">): string[] {
   return unknownIn(result)
     .filter(({ dimension }) => dimension !== "runs" && dimension !== "shards")
     .map(({ dimension, reason, remedy = "" }) => {
-      const start =
-        dimension === "invariants" ? `In these runs, ${reason}` : reason[0]!.toUpperCase() + reason.slice(1);
+      const start = dimension === "invariants" ? `In these runs, ${reason}` : capitalized(reason);
       return `${start}. ${remedy}`.trim();
     });
 }

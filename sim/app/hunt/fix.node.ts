@@ -2,6 +2,7 @@
  * A scenario that reproduces an outage may also state its fix. `run` checks that fix, so a hunt runs it once too. If
  * the fix fails, so does the hunt.
  */
+import { errorMessage } from "../../text/errors.ts";
 import type { PlannedHunt } from "./scenario-plan.ts";
 import type { CampaignSettings } from "./settings.ts";
 import { Spending, usualMemoryMiB } from "../run/budget.node.ts";
@@ -60,7 +61,6 @@ async function judgeFix(
       remarks: expectations.flatMap(({ name, verdict }) => (verdict === "unknown" ? remark("fix.unknown", name) : [])),
     };
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    return { remarks: [remark("fix.aborted", "", { reason })] };
+    return { remarks: [remark("fix.aborted", "", { reason: errorMessage(error) })] };
   }
 }

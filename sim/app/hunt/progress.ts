@@ -2,10 +2,10 @@
 import type { Executor } from "../../campaign/jobs/executor.ts";
 import type { Outcome } from "../../campaign/jobs/job.ts";
 import { countOf, formatCount, formatDuration } from "../../explain/index.ts";
+import { seconds } from "../../kernel/time.ts";
 import type { Caller } from "../caller.ts";
 
 const EVERY_MS = 200;
-const NS_PER_MS = 1_000_000;
 
 export interface HuntLimits {
   readonly runs: number;
@@ -15,10 +15,10 @@ export interface HuntLimits {
 }
 
 export class HuntProgress {
-  readonly #caller: Pick<Caller, "progress"> | undefined;
+  readonly #caller: Pick<Caller, "progress">;
   readonly #limits: HuntLimits;
   readonly #begun = performance.now();
-  readonly #timer: NodeJS.Timeout | undefined;
+  readonly #timer: NodeJS.Timeout;
   /** Those of an earlier part as well. */
   #runs = 0;
   /** Of this part alone. */
@@ -30,12 +30,13 @@ export class HuntProgress {
   readonly #services: Pick<Executor, "progress"> | undefined;
 
   /** Without a caller it shows nothing. `services` is set for a hunt of services, whose first run can take long. */
-  constructor(limits: HuntLimits, done: Iterable<Outcome>, caller: Pick<Caller, "progress"> | undefined, services?: Pick<Executor, "progress">) {
+  constructor(limits: HuntLimits, done: Iterable<Outcome>, caller: Pick<Caller, "progress">, services?: Pick<Executor,
+    "progress">) {
     this.#services = services;
     this.#caller = caller;
     this.#limits = limits;
     for (const outcome of done) this.#count(outcome);
-    if (caller !== undefined) this.#timer = setInterval(() => this.#show(), EVERY_MS).unref();
+    this.#timer = setInterval(() => this.#show(), EVERY_MS).unref();
   }
 
   add(outcome: Outcome): void {
@@ -46,7 +47,7 @@ export class HuntProgress {
 
   clear(): void {
     clearInterval(this.#timer);
-    this.#caller?.progress("");
+    this.#caller.progress("");
   }
 
   #count(outcome: Outcome): void {
@@ -65,7 +66,7 @@ export class HuntProgress {
       ...(this.#missing > 0 ? [`${formatCount(this.#missing)} without a verdict`] : []),
       ...this.#left(elapsedMs),
     ];
-    this.#caller?.progress(`  ${parts.join(", ")}`);
+    this.#caller.progress(`  ${parts.join(", ")}`);
   }
 
   #firstRun(elapsedMs: number): string[] {
@@ -81,6 +82,6 @@ export class HuntProgress {
     const byRuns = this.#ownRuns === 0 ? Infinity : ((runs - this.#runs) * elapsedMs) / this.#ownRuns;
     const leftMs = Math.max(0, Math.min(byRuns, timeMs - before - elapsedMs));
     if (leftMs === Infinity) return [];
-    return [`${formatDuration(Math.ceil(leftMs / 1000) * 1000 * NS_PER_MS)} left`];
+    return [`${formatDuration(seconds(Math.ceil(leftMs / 1000)))} left`];
   }
 }

@@ -25,9 +25,8 @@ import { UsageError } from "../../input/usage-error.ts";
 import type { LoadOptions } from "../load/load-scenario.node.ts";
 import { huntedDocument, withoutExperiment } from "./hunted-document.ts";
 import { overridesForRounds } from "./rounds.ts";
-import { plannedModules, type LoadedScenario } from "../load/loaded.ts";
+import { plannedModules, slugFor, type LoadedScenario } from "../load/loaded.ts";
 import type { Source } from "../../scenario/load.ts";
-import { slugOf } from "../../text/slug.ts";
 import { DELAYS } from "../../campaign/walks/cluster.ts";
 import { excludes } from "../../scenario/contract/assumptions.ts";
 import { withDropped } from "../../campaign/checks/plan.ts";
@@ -188,9 +187,4 @@ function documentOf(source: Omit<Source, "protocols">, loaded: LoadedScenario, t
   embedTables(document, source.files);
   embedProperties(document, protocol, source.files);
   return document;
-}
-
-function slugFor({ scenario, slug }: LoadedScenario): string {
-  const mutant = scenario.mutant === undefined ? "" : `-${slugOf(scenario.mutant)}`;
-  return `${slug ?? slugOf(scenario.name)}${mutant}`;
 }

@@ -5,6 +5,7 @@
  * other searches, such as a walk (a short random schedule). A scenario file does not repeat a crash in one of those, so
  * the message then says how to repeat the hunt.
  */
+import { unlessRejected } from "../../campaign/unless-rejected.ts";
 import { isBareSearch } from "../../protocol/search/bare-search.ts";
 import { planFor, writtenJob } from "../../campaign/hunt/as-written.ts";
 import type { OutcomeKind } from "../../campaign/jobs/job.ts";
@@ -12,7 +13,6 @@ import { scenarioOf } from "../../campaign/jobs/scenario.ts";
 import { readData, writeData } from "../../campaign/shrink/data.ts";
 import { flagsToRepeat } from "../../campaign/search/budget/position.ts";
 import { plainSlice } from "../../campaign/search/budget/walks.ts";
-import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { shellQuoted } from "../../platform/program.ts";
 import { FailureFile, type Output } from "./failure-file.node.ts";
 import type { UndecidedRuns } from "../../campaign/tally/entries.ts";
@@ -69,15 +69,12 @@ const writtenHunt = (planned: PlannedHunt): PlannedHunt => ({
 
 /** Undefined if the seed has no valid scenario, which the run's own message then says. */
 function writeScenario(seed: number, planned: PlannedHunt, output: Output): string | undefined {
-  try {
+  return unlessRejected(() => {
     const found = scenarioOf(planned.plan, { index: seed - planned.firstSeed, seed }, planned.registry);
     const file = new FailureFile(found, seed, planned, output, undefined, "unknown");
     file.write(planned.plan.swarm === undefined ? found.source : writeData(readData(found.source)));
     return file.path;
-  } catch (error) {
-    if (error instanceof InputError) return undefined;
-    throw error;
-  }
+  });
 }
 
 /** One command, or none if no file was written. */

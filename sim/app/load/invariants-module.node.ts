@@ -1,10 +1,10 @@
 /** The module that a scenario's `invariants` names. */
-import { statSync } from "node:fs";
 import type { PlannedModule } from "../../campaign/jobs/job.ts";
 import type { Invariant } from "../../protocol.ts";
 import type { ForbiddenError } from "../../runtime/forbidden.ts";
 import { EXAMPLE, invariantsProblem } from "../../scenario/protocol/own-invariants.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
+import { isFile } from "./module-search.ts";
 import {
   bundleModule,
   diagnosticAt,
@@ -32,7 +32,7 @@ const KIND = "module of invariants";
 /** Throws an InputError that says where and why the module cannot be used. */
 export async function loadInvariantsModule(reference: ModuleReference): Promise<InvariantsModule> {
   const path = modulePath(reference.folder, reference.name);
-  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) {
+  if (!isFile(path)) {
     throw new InputError([missingFile(path, reference, KIND)]);
   }
   return openInvariantsModule({ name: reference.name, ...(await bundleModule(path, KIND)) });

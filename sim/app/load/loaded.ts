@@ -3,6 +3,7 @@ import { protocols } from "../../../protocols/index.ts";
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
 import type { AnyProtocol, Invariant } from "../../protocol.ts";
 import { CPU_LIMIT, type ProgramSettings } from "../../runtime/program-settings.ts";
+import { slugOf } from "../../text/slug.ts";
 import type { InvariantsModule } from "./invariants-module.node.ts";
 import type { ModelModule } from "./model-module.node.ts";
 import type { ProtocolModule } from "./module.node.ts";
@@ -51,8 +52,8 @@ export function plannedModules(modules: OwnModules): Pick<CampaignPlan, keyof Ow
   return {
     module: module?.bundled,
     ...(otherModules.length > 0 && { otherModules: otherModules.map((other) => other.bundled) }),
-    ...(model !== undefined && { model: model.bundled }),
-    ...(invariants !== undefined && { invariants: invariants.bundled }),
+    model: model?.bundled,
+    invariants: invariants?.bundled,
   };
 }
 
@@ -85,3 +86,9 @@ export function registryOf(modules: OwnModules & Limit): Registry {
 /** Loads a text that a user wrote, so that it is valid for every caller or for none. Throws an InputError. */
 export const loadText = (source: Omit<Source, "bundled">, changes?: Changes): Scenario =>
   load({ ...source, bundled }, changes);
+
+/** The start of the names of a campaign's files. */
+export function slugFor({ scenario, slug }: LoadedScenario): string {
+  const mutant = scenario.mutant === undefined ? "" : `-${slugOf(scenario.mutant)}`;
+  return `${slug ?? slugOf(scenario.name)}${mutant}`;
+}

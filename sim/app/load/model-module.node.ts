@@ -1,13 +1,13 @@
 /** A model of the user's own, in a module: what `check --model ./my-model.ts` names. */
-import { existsSync, readdirSync } from "node:fs";
-import { dirname, extname, resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
 import type { PlannedModule } from "../../campaign/jobs/job.ts";
 import { defineModel, type Model, type ModelDefinition } from "../../check/index.ts";
 import { isOwnModel } from "../../scenario/protocol/own-model.ts";
-import { didYouMean, InputError } from "../../scenario/reading/diagnostics.ts";
+import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { UsageError } from "../../input/usage-error.ts";
-import { moduleExtensions } from "../../input/module-name.ts";
-import { type Bundle, bundleModule, describeError, diagnosticAt, type Exports, frameOf, loadBundle } from "./module.node.ts";
+import { bundleModule, describeError, diagnosticAt, frameOf, loadBundle, suggestModule, type Bundle,
+  type Exports } from "./module.node.ts";
 
 export interface ModelModule {
   readonly model: Model;
@@ -23,7 +23,7 @@ export interface ModelModule {
  */
 export async function loadModelModule(name: string, folder = "."): Promise<ModelModule> {
   const path = resolve(folder, name);
-  if (!existsSync(path)) throw new UsageError(`the model module ${name} does not exist${didYouMean(name, othersBeside(path, name))}`);
+  if (!existsSync(path)) throw new UsageError(`the model module ${name} does not exist${suggestModule(path, name)}`);
   return openModelModule({ name, ...(await bundleModule(path, "model")) });
 }
 
@@ -36,13 +36,6 @@ export async function openModelModule(bundled: PlannedModule): Promise<ModelModu
 /** What is wrong with the model itself is a sentence of ours; by its name, as the module may have brought its own `defineModel`. */
 function whatWentWrong(error: unknown): string {
   return error instanceof Error && error.name === "ModelError" ? error.message : `the model threw an error: ${describeError(error)}`;
-}
-
-function othersBeside(path: string, name: string): string[] {
-  const folder = dirname(path);
-  const prefix = name.slice(0, Math.max(name.lastIndexOf("/"), name.lastIndexOf("\\")) + 1);
-  const others = existsSync(folder) ? readdirSync(folder).filter((other) => moduleExtensions.includes(extname(other))) : [];
-  return others.map((other) => prefix + other);
 }
 
 /** The default export, or the only one that looks like a model; made by `defineModel`, or what that takes. */

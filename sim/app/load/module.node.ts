@@ -81,7 +81,7 @@ export async function openProtocolModule(bundled: PlannedModule): Promise<Protoc
 }
 
 export function ownFiles({ map }: Bundle): SourceFile[] {
-  const { sources, sourcesContent = [] } = map.payload as { readonly sources: readonly string[]; readonly sourcesContent?: readonly (string | null)[] };
+  const { sources, sourcesContent = [] } = map.payload;
   return sources.flatMap((name, at) => (name.includes("node_modules/") ? [] : [{ name: basename(name), text: sourcesContent[at] ?? "" }]));
 }
 
@@ -102,11 +102,20 @@ export async function loadBundle(bundled: Omit<PlannedModule, "name">, kind: Mod
 }
 
 export function missingFile(path: string, { name, complain }: ModuleReference, what = "protocol module"): Diagnostic {
+  return complain(`there is no ${what} \`${name}\`${suggestModule(path, name)}`, `Looked for ${displayPath(path)}.`);
+}
+
+/** Suggests a module beside the one that is missing. */
+export function suggestModule(path: string, name: string): string {
   const folder = dirname(path);
   const others = existsSync(folder) ? readdirSync(folder).filter((other) => moduleExtensions.includes(extname(other))) : [];
   const prefix = name.slice(0, name.length - basename(name).length);
-  return complain(`there is no ${what} \`${name}\`${didYouMean(name, others.map((other) => prefix + other))}`, `Looked for ${displayPath(path)}.`);
+  return didYouMean(name, others.map((other) => prefix + other));
 }
+
+/** Loads a module that `file` names, where no line of it can be blamed. */
+export const loadModuleOf = (file: string, name: string, folder: string): Promise<ProtocolModule> =>
+  loadProtocolModule({ name, folder, complain: (message) => ({ file, line: 1, column: 1, message }) });
 
 /** What a module of the user's own may be, as messages name it. */
 export type ModuleKind = "protocol" | "model" | "module of invariants";
@@ -251,7 +260,7 @@ export function diagnosticAt(place: Place | undefined, bundle: Bundle, message: 
 
 /** What a file of the bundle says: as the bundle has it, because on another machine there may be no such file. */
 function sourceOf(path: string, bundle: Bundle): string | undefined {
-  const { sources, sourcesContent } = bundle.map.payload as { readonly sources: readonly string[]; readonly sourcesContent?: readonly (string | null)[] };
+  const { sources, sourcesContent } = bundle.map.payload;
   const at = sources.findIndex((source) => resolve(dirname(bundle.path), source) === path);
   return sourcesContent?.[at] ?? (existsSync(path) ? readFileSync(path, "utf8") : undefined);
 }

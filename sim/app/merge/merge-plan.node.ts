@@ -71,9 +71,8 @@ function edited(plan: CampaignPlan, edit: (document: ScenarioDocument) => void):
 
 async function isHere(module: PlannedModule, folder: string, { plan, firstSeed }: PlannedHunt): Promise<boolean> {
   if (!existsSync(resolve(folder, module.name))) return false;
-  const { loadProtocolModule } = await import("../load/module.node.ts");
-  const complain = (message: string): { readonly file: string; readonly line: number; readonly column: number; readonly message: string } => ({ file: plan.file, line: 1, column: 1, message });
-  const here = await loadProtocolModule({ name: module.name, folder, complain }).catch(() => undefined);
+  const { loadModuleOf } = await import("../load/module.node.ts");
+  const here = await loadModuleOf(plan.file, module.name, folder).catch(() => undefined);
   const digestOf = (one: PlannedModule): unknown => journalHeader("", { ...plan, module: one }, firstSeed).plan.module?.digest;
   return here !== undefined && digestOf(here.bundled) === digestOf(module);
 }

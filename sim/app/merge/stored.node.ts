@@ -10,7 +10,7 @@ import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { withWritten } from "../../campaign/hunt/as-written.ts";
 import { isEnd } from "../../campaign/jobs/loop.ts";
-import { Tally } from "../../campaign/hunt/tally.ts";
+import { reportOf } from "../../campaign/hunt/tally.ts";
 import { JournalError, type Journal, type JournalHeader } from "../../campaign/journal/journal.ts";
 import { mergeShards, type FoundShard, type MergedShards } from "../../campaign/journal/merge.ts";
 import { stemOf, subjectOf } from "../../campaign/journal/subject.ts";
@@ -85,11 +85,8 @@ export async function openWholeHunt({ name, journal }: FoundShard, allowsCommand
 
   // Other workers may have finished later runs, which a hunt that stops at its first failure does not count.
   const lastIndex = endedBy === "failure" ? (outcomes.find(isEnd)?.index ?? Infinity) : Infinity;
-  const tally = new Tally();
-  for (const outcome of outcomes.filter(({ index }) => index <= lastIndex)) {
-    tally.add(outcome, { index: outcome.index, seed: outcome.seed });
-  }
-  const report = withWritten(tally.report(), journal.asWritten);
+  const counted = outcomes.filter(({ index }) => index <= lastIndex);
+  const report = withWritten(reportOf(counted), journal.asWritten);
 
   // The build of a whole journal is not compared with this one, so it is always treated as another's.
   const campaign = { report, ended: endOf(journal), elapsedMs, journal: name, hasForeignRuns: true };
@@ -129,14 +126,13 @@ async function tryRerun(
 async function planOfWhole(header: JournalHeader, slug: string): Promise<PlannedHunt> {
   const { text, file, module: storedModule } = header.plan;
   const folder = resolve(existsSync(file) ? dirname(file) : ".");
-  const diagnosticOf = (message: string) => ({ file, line: 1, column: 1, message });
 
-  const { loadProtocolModule } = await import("../load/module.node.ts");
+  const { loadModuleOf } = await import("../load/module.node.ts");
   const loadScenario = () =>
     loadSource({ text, file, folder, slug }, { seed: header.firstSeed, mutant: undefined, overrides: [] });
   // For services, the module comes from loading the scenario.
   const openModule = async (name: string) =>
-    name === SERVICES ? (await loadScenario()).module : loadProtocolModule({ name, folder, complain: diagnosticOf });
+    name === SERVICES ? (await loadScenario()).module : loadModuleOf(file, name, folder);
 
   // Each is loaded only if the hunt had one.
   const module = storedModule && (await openModule(storedModule.name))?.bundled;

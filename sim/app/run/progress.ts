@@ -11,12 +11,12 @@ export const LONG_RUN_MS = 5_000;
 
 export class Progress {
   readonly #run: Run;
-  readonly #caller: Pick<Caller, "progress"> | undefined;
+  readonly #caller: Pick<Caller, "progress">;
   readonly #begun = performance.now();
   #next = FIRST_LINE_MS;
 
   /** Without a caller it shows nothing. */
-  constructor(run: Run, caller: Pick<Caller, "progress"> | undefined) {
+  constructor(run: Run, caller: Pick<Caller, "progress">) {
     this.#run = run;
     this.#caller = caller;
   }
@@ -28,12 +28,13 @@ export class Progress {
     const { virtualTimeNs, durationNs, events, operations } = this.#run;
     const share = Math.floor((virtualTimeNs / durationNs) * 100);
     if (elapsedMs >= LONG_RUN_MS && virtualTimeNs > 0)
-      return this.#caller?.progress(`  ${share}%  ${timeLeftText(this.#run, elapsedMs)}`);
+      return this.#caller.progress(`  ${share}%  ${timeLeftText(this.#run, elapsedMs)}`);
     const rate = formatCount(Math.round((events / elapsedMs) * 1000));
-    this.#caller?.progress(`  ${share}%  ${formatDuration(virtualTimeNs)} of ${formatDuration(durationNs)}  ${rate} events/s  ${countOf(operations, "operation")}`);
+    const times = `${formatDuration(virtualTimeNs)} of ${formatDuration(durationNs)}`;
+    this.#caller.progress(`  ${share}%  ${times}  ${rate} events/s  ${countOf(operations, "operation")}`);
   }
 
   clear(): void {
-    this.#caller?.progress("");
+    this.#caller.progress("");
   }
 }

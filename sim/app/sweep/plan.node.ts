@@ -13,8 +13,7 @@ import { packagePath } from "../../platform/package.node.ts";
 import { findScenario } from "../load/namesake.node.ts";
 import { displayPath } from "../../platform/display-path.node.ts";
 import { readText } from "../load/text-file.node.ts";
-import { plannedModules, type LoadedScenario } from "../load/loaded.ts";
-import { slugOf } from "../../text/slug.ts";
+import { plannedModules, slugFor, type LoadedScenario } from "../load/loaded.ts";
 
 export interface SweepTarget extends LoadOptions {
   readonly runs: number | undefined;
@@ -52,11 +51,6 @@ export async function planSweep(name: string, target: SweepTarget, find = findSc
   });
   const plan = { ...planned.plan, given: loaded.inputDigest?.() };
   return { ...planned, plan, slug: slugFor(loaded), folder: loaded.folder, loaded };
-}
-
-function slugFor({ slug, scenario }: LoadedScenario): string {
-  const mutant = scenario.mutant === undefined ? "" : `-${slugOf(scenario.mutant)}`;
-  return `${slug ?? slugOf(scenario.name)}${mutant}`;
 }
 
 /** `--set` gives one value to what the experiment gives many. */

@@ -1,9 +1,9 @@
 /** `sweep`: planned, run, and its files written. */
+import { ExecutorError } from "../../campaign/jobs/executor.ts";
+import { JournalError } from "../../campaign/journal/journal.ts";
 import { overTimeFigure } from "../../campaign/sweep/over-time.ts";
 import { overTimeSvg } from "../../explain/over-time/svg.ts";
 import { join } from "node:path";
-import { ExecutorError } from "../../campaign/jobs/executor.ts";
-import { JournalError } from "../../campaign/journal/journal.ts";
 import { cellsJson, publishedJson, referenceJson, type SweepJson } from "../../campaign/sweep/json.ts";
 import { besidePublished, type Beside } from "../../campaign/sweep/published.ts";
 import { compareWith, type Comparison } from "../../campaign/sweep/reference.ts";
@@ -90,7 +90,7 @@ export function jsonOf({ scenario, sweep: matrix, reference, published, protocol
     version: 1,
     scenario: scenario.name,
     protocol,
-    ...(scenario.mutant !== undefined && { mutant: scenario.mutant }),
+    mutant: scenario.mutant,
     seed: matrix.firstSeed,
     runs: campaign.runs,
     events: campaign.events,
@@ -103,8 +103,8 @@ export function jsonOf({ scenario, sweep: matrix, reference, published, protocol
     outcomes: campaign.outcomes,
     cells: cellsJson(cells),
     failures: campaign.failures.map(({ name, message, runs, job }) => ({ name, message, runs, seed: job.seed, settings: cells[job.index % cells.length]?.settings ?? {} })),
-    ...(reference !== undefined && { reference: referenceJson(reference, comparisons) }),
-    ...(published !== undefined && { published: publishedJson(published, besides) }),
+    reference: reference && referenceJson(reference, comparisons),
+    published: published && publishedJson(published, besides),
     wallTimeMs: Math.round(elapsedMs),
     files,
   };

@@ -1,5 +1,6 @@
 /** A test may list the values to choose from, or give one value as a scenario would. */
-import type { AnyProtocol, Shape, WrittenInvariant } from "../../protocol.ts";
+import type { AnyProtocol, WrittenInvariant } from "../../protocol.ts";
+import { shapesOf } from "../swarm/written-options.ts";
 import type { ScenariosOptions } from "./scenarios.ts";
 import { synonymsOf } from "../../scenario/protocol/synonyms.ts";
 
@@ -15,7 +16,7 @@ export interface ListedOptions extends Omit<ScenariosOptions, "nodes"> {
 }
 
 export function withLists(protocol: AnyProtocol, { nodes, options = {}, ...others }: WrittenOptions): ListedOptions {
-  const shapes = (protocol.options ?? {}) as { readonly [name: string]: Shape | undefined };
+  const shapes = shapesOf(protocol);
   const synonyms = new Map(Object.entries(synonymsOf(protocol)));
   const listed = Object.entries(options).map(([written, value]) => {
     const name = synonyms.get(written) ?? written;

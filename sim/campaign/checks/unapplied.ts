@@ -18,6 +18,7 @@ import {
 } from "../../scenario/contract/guarantees.ts";
 import type { Fields } from "../swarm/data.ts";
 import { plainSetup } from "../../scenario/contract/setup.ts";
+import { shapesOf } from "../swarm/written-options.ts";
 
 /** Whether the run evaluated the check with this name. */
 export type IsEvaluated = (name: string) => boolean;
@@ -106,7 +107,7 @@ export function otherOptionGaps(protocol: AnyProtocol, options: Fields): CheckGa
 }
 
 export function guaranteesWithOtherOptions(protocol: AnyProtocol, options: Fields, nodes?: readonly string[]) {
-  return Object.entries((protocol.options ?? {}) as Record<string, Shape>).flatMap(([option, shape]) =>
+  return Object.entries(shapesOf(protocol)).flatMap(([option, shape]) =>
     sampleValuesOf(shape).map((value) => {
       return { setting: option, value, names: promisedNames(protocol, { ...options, [option]: value }, nodes) };
     }),

@@ -1,3 +1,4 @@
+import { increment } from "../../data/maps.ts";
 import { SOMETIMES, type Annotation, type TraceEvent, type TraceSink } from "../../trace/event.ts";
 import { namedKeys } from "./covered.ts";
 import { faults } from "../../world/faults/index.ts";
@@ -81,7 +82,7 @@ export class Coverage implements TraceSink {
 
   #begin({ name, fault, data }: TraceEvent): void {
     if ((data as { readonly did?: boolean } | null)?.did === false) return;
-    this.#faults.set(name, (this.#faults.get(name) ?? 0) + 1);
+    increment(this.#faults, name);
     this.#troubles.add(`${name} @ ${this.#phase}`);
     if (faults[name]?.instant !== true) this.#under.set(fault, name);
   }

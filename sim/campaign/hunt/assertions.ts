@@ -1,5 +1,6 @@
 /** Adds up, over a hunt, how often each named assertion held. */
 import type { AssertionCount } from "../../runtime/assertions.ts";
+import { sortedEntries } from "../tally/evidence.ts";
 
 export interface AssertionTotal extends AssertionCount {
   /** In how many runs its condition was true at least once, and in how many it was false. */
@@ -41,8 +42,7 @@ export class AssertionTally {
 
   /** In the order of their names. Nothing if there are none. */
   report(): { readonly assertions?: readonly AssertionTotal[] } {
-    const sorted = [...this.#totals].toSorted(([a], [b]) => (a < b ? -1 : 1));
-    const assertions = sorted.map(([, total]) => ({ ...total, status: statusOf(total) }));
+    const assertions = sortedEntries(this.#totals).map(([, total]) => ({ ...total, status: statusOf(total) }));
     return assertions.length === 0 ? {} : { assertions };
   }
 }

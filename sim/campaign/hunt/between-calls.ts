@@ -2,6 +2,8 @@
  * An architecture's bugs lie between two calls of a handler, a few milliseconds that a fault at a random time seldom
  * meets. A fault that starts with a call lets that call take effect, and holds back or loses the next.
  */
+import { getOrAdd } from "../../data/maps.ts";
+import { maxOf } from "../../data/sum.ts";
 import { Stream } from "../../kernel/stream.ts";
 import { ms, NS_PER_MS } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
@@ -35,11 +37,10 @@ export function faultsBetweenCalls(plan: CampaignPlan, seed: number, protocols: 
   if (protocol === undefined || !aimsBetweenCalls(plan, seed, protocol)) return [];
   const facts = architectureOf(protocol)!;
   const turn = TURNS[seed % TURNS.length];
-  if (!loaded.has(plan)) {
-    const scenario = load({ text: plan.text, file: plan.file, protocols }, { overrides: plan.overrides });
-    loaded.set(plan, { scenario, faults: faultsOf(readData(plan.text)).length });
-  }
-  const { scenario, faults } = loaded.get(plan)!;
+  const { scenario, faults } = getOrAdd(loaded, plan, () => ({
+    scenario: load({ text: plan.text, file: plan.file, protocols }, { overrides: plan.overrides }),
+    faults: faultsOf(readData(plan.text)).length,
+  }));
   // These need the workload to go on after the last fault.
   if (scenario.monitoring !== undefined || scenario.expect.some(({ type }) => type === "progress")) return [];
   const dice = new Dice(new Stream(`${seed}/campaign/between-calls`));
@@ -55,7 +56,7 @@ export function faultsBetweenCalls(plan: CampaignPlan, seed: number, protocols: 
     const fromMs = dice.whole(inMs(workload.from), lastMs + dice.pick([0, 0, tickMs]));
     return { forMs, fromMs, endMs: lastMs + tickMs + LENGTHS[0]! + forMs };
   });
-  const extraNs = Math.max(0, ms(Math.max(...aimed.map(({ endMs }) => endMs))) - workload.until);
+  const extraNs = Math.max(0, ms(maxOf(aimed, ({ endMs }) => endMs)) - workload.until);
   return [
     ...(workload.script === undefined ? [{ path: "workload.until", value: formatDuration(workload.until) }] : []),
     { path: "duration", value: formatDuration(duration + extraNs) },

@@ -8,7 +8,7 @@
 import type { RunResult } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Failure } from "../jobs/job.ts";
-import { readData, scriptOf, timeOf, timeText, without, withScript, type ScenarioData } from "../shrink/data.ts";
+import { readData, scriptOf, startOf, timeText, without, withScript, type ScenarioData } from "../shrink/data.ts";
 import { hasOtherMessage } from "../shrink/message.ts";
 import { isSameFailure } from "../shrink/search.ts";
 import { huntingOf } from "../subject.ts";
@@ -60,7 +60,7 @@ export function simultaneousRuns(scenario: Scenario, written?: ScenarioData): Fa
   const data = { ...without(written ?? readData(scenario.source), "faults", "timing"), seed: world.seed };
   const calls = scriptOf(data);
   if (calls === undefined) return [];
-  const at = timeText(Math.min(...calls.map((call) => timeOf(call["at"]) ?? 0)));
+  const at = timeText(Math.min(...calls.map(startOf)));
   const together = calls.map((call) => ({ ...call, at }));
   return [{ data: withScript(data, together), how: { seed: world.seed, simultaneous: true } }];
 }

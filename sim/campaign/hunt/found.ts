@@ -10,7 +10,7 @@ import { flagsToRepeat } from "../search/budget/position.ts";
 /** One of a run's failures, when it is first seen. */
 export function foundFailure(failure: Failure, { failures, digest, outputDigest }: Outcome, job: Job): FoundFailure {
   const also = [...new Set(failures.map(({ name }) => name))].filter((name) => name !== failure.name);
-  return { ...failure, job, digest, ...(outputDigest !== undefined && { outputDigest }), runs: 1, also };
+  return { ...failure, job, digest, outputDigest, runs: 1, also };
 }
 
 /**

@@ -1,4 +1,5 @@
 /** The random faults of a hunt for missed outages. */
+import { maxOf } from "../../data/sum.ts";
 import type { MonitoringConfig } from "../../metrics/alerts/config.ts";
 import { timingsOf } from "../../metrics/alerts/timing.ts";
 import { formatDuration } from "../../scenario/values/quantities.ts";
@@ -11,9 +12,6 @@ const MARGIN = 1.25;
 export function longFaults({ rules = [], minOutageNs, scrapeIntervalNs }: MonitoringConfig): string {
   const timingOf = timingsOf(rules, scrapeIntervalNs / MS);
   const leastMs = Math.ceil((MARGIN * minOutageNs) / MS);
-  const mostMs = rules.reduce(
-    (most, rule) => Math.max(most, Math.ceil(MARGIN * (rule.forMs + timingOf(rule).delayMs))),
-    4 * leastMs,
-  );
+  const mostMs = maxOf(rules, (rule) => Math.ceil(MARGIN * (rule.forMs + timingOf(rule).delayMs)), 4 * leastMs);
   return `{ random: { length: ${formatDuration(leastMs * MS)}..${formatDuration(mostMs * MS)} } }`;
 }

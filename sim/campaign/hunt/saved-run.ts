@@ -12,7 +12,7 @@ import { toleranceOf, toleratesBrokenLinks } from "../../scenario/contract/suffi
 import { turnsOffGuarantees } from "../../scenario/protocol/added-guarantees.ts";
 import { anyPlanOf } from "../checks/generated.ts";
 import { guaranteesOf, planChecks } from "../checks/plan.ts";
-import { readData, writeData } from "../shrink/data.ts";
+import { isEqual, readData, writeData } from "../shrink/data.ts";
 import type { Fields, SwarmData } from "../swarm/data.ts";
 import type { Generation } from "../swarm/generate.ts";
 import { runOf } from "../swarm/swarm-run.ts";
@@ -38,13 +38,13 @@ export function savedRun(text: string, hunted: HuntedProtocol): SavedRun {
 export function textForToday(saved: SavedRun, hunted: HuntedProtocol): string | undefined {
   const today = savedRun(saved.text, hunted);
   if (today.declarations !== saved.declarations) return undefined;
-  if (JSON.stringify(today.guarantees) === JSON.stringify(saved.guarantees)) return saved.text;
+  if (isEqual(today.guarantees, saved.guarantees)) return saved.text;
 
   const { protocol, stated } = hunted;
   const data = readData(saved.text) as SwarmData;
   const isStated = (name: string): boolean => name === "invariants" || name in (stated.expect ?? {});
   const isUnchanged = (name: string): boolean =>
-    name in today.guarantees && JSON.stringify(today.guarantees[name]) === JSON.stringify(saved.guarantees[name]);
+    name in today.guarantees && isEqual(today.guarantees[name], saved.guarantees[name]);
   const kept = Object.entries(data.expect ?? {}).filter(([name]) => isStated(name) || isUnchanged(name));
 
   // The run has no time for another deadline, so it takes only the new guarantees that hold in any run.

@@ -1,9 +1,10 @@
 /** What a campaign adds up to, outcome by outcome in the order of their jobs. */
+import { increment } from "../../data/maps.ts";
 import { isBehaviour } from "../coverage/covered.ts";
 import { sumOutages, type GradedOutages } from "../jobs/graded-outages.ts";
 import type { Failure, Job, Operations, Outcome, OutcomeKind } from "../jobs/job.ts";
 import { WarningFilter } from "../jobs/saved-boots.ts";
-import { EvidenceTally, type PooledEvidence } from "../tally/evidence.ts";
+import { EvidenceTally, sortedEntries, type PooledEvidence } from "../tally/evidence.ts";
 import { groupOf, RunTally, type RemarkOfRuns } from "../tally/tally.ts";
 import { AssertionTally, type AssertionTotal } from "./assertions.ts";
 import { advisoryGroupOf, foundFailure, withRun } from "./found.ts";
@@ -126,8 +127,7 @@ export class Tally {
   #acted: Acted | undefined;
   /** Undefined until a fault takes effect. */
   #onlyFixedFaults: boolean | undefined;
-  #firstUnfinished: string | undefined;
-  #unfinishedRuns = 0;
+  #unfinished: HuntReport["partlyUnfinished"];
   #hasFinishedWork = false;
   #unstarted = 0;
   #savedBootRuns = 0;
@@ -153,15 +153,16 @@ export class Tally {
     }
     if (outcome.onlyFixedFaults === true) this.#onlyFixedFaults ??= true;
     else if (Object.keys(outcome.faults).some((kind) => kind !== "heal")) this.#onlyFixedFaults = false;
-    this.#firstUnfinished ??= outcome.unfinished;
-    if (outcome.unfinished !== undefined) this.#unfinishedRuns += 1;
+    if (outcome.unfinished !== undefined) {
+      const { runs = 0, first = outcome.unfinished } = this.#unfinished ?? {};
+      this.#unfinished = { runs: runs + 1, first };
+    }
     this.#hasFinishedWork ||= outcome.kind === "pass" && outcome.unfinished === undefined;
     const count = newRemarks + outcome.covered.filter((one) => !this.#covered.has(one) && isBehaviour(one)).length;
     if (count > 0) this.#discoveries.push({ run: this.#tally.runs, count });
-    for (const name of new Set(outcome.failures.map((one) => one.name)))
-      this.#violated.set(name, (this.#violated.get(name) ?? 0) + 1);
-    for (const what of outcome.covered) this.#covered.set(what, (this.#covered.get(what) ?? 0) + 1);
-    for (const name of attemptsIn(outcome)) this.#searches.set(name, (this.#searches.get(name) ?? 0) + 1);
+    for (const name of new Set(outcome.failures.map((one) => one.name))) increment(this.#violated, name);
+    for (const what of outcome.covered) increment(this.#covered, what);
+    for (const name of attemptsIn(outcome)) increment(this.#searches, name);
     if (outcome.operations !== undefined) this.#operations = sumOperations(this.#operations, outcome.operations);
     for (const [f, operations] of Object.entries(outcome.operationsByKind ?? {}))
       this.#operationsByKind.set(f, sumOperations(this.#operationsByKind.get(f), operations));
@@ -182,10 +183,9 @@ export class Tally {
       virtualNs: this.#virtualNs,
       failures: [...this.#failures.values()],
       outcomes: { ...this.#tally.outcomes },
-      faults: Object.fromEntries([...this.#faults].sort(byName)),
-      ...(this.#onlyFixedFaults === true && { onlyFixedFaults: true }),
-      ...(!this.#hasFinishedWork && this.#firstUnfinished !== undefined && { unfinished: this.#firstUnfinished }),
-      ...(this.#hasFinishedWork && this.#firstUnfinished !== undefined && { partlyUnfinished: { runs: this.#unfinishedRuns, first: this.#firstUnfinished } }),
+      faults: Object.fromEntries(sortedEntries(this.#faults)),
+      onlyFixedFaults: this.#onlyFixedFaults || undefined,
+      ...(this.#hasFinishedWork ? { partlyUnfinished: this.#unfinished } : { unfinished: this.#unfinished?.first }),
       ...(remarks.length > 0 && { remarks }),
       ...this.#evidence.report(),
       ...this.#gaps.report(),
@@ -193,15 +193,15 @@ export class Tally {
       ...this.#assertions.report(),
       ...(this.#discoveries.length > 0 && { discoveries: [...this.#discoveries] }),
       ...(this.#violated.size > 0 && { violated: Object.fromEntries(this.#violated) }),
-      covered: Object.fromEntries([...this.#covered].sort(byName)),
-      ...(this.#searches.size > 0 && { searches: Object.fromEntries([...this.#searches].sort(byName)) }),
+      covered: Object.fromEntries(sortedEntries(this.#covered)),
+      ...(this.#searches.size > 0 && { searches: Object.fromEntries(sortedEntries(this.#searches)) }),
       withoutVerdict: [...this.#missing.values()],
-      ...(this.#savedBootRuns > 0 && { savedBootRuns: this.#savedBootRuns }),
-      ...(this.#unstarted > 0 && { unstarted: this.#unstarted }),
-      ...(this.#operations !== undefined && { operations: this.#operations }),
+      savedBootRuns: this.#savedBootRuns || undefined,
+      unstarted: this.#unstarted || undefined,
+      operations: this.#operations,
       ...(neverCompleted.length > 0 && { neverCompleted }),
-      ...(this.#outages !== undefined && { outages: this.#outages }),
-      ...(this.#acted !== undefined && { acted: this.#acted }),
+      outages: this.#outages,
+      acted: this.#acted,
     };
   }
 
@@ -209,30 +209,31 @@ export class Tally {
     const [first] = outcome.failures;
     const job = first?.additional === undefined ? planned : { ...planned, additional: first.additional };
     if (first === undefined) return;
-    const key = groupOf(outcome);
-    const known = this.#failures.get(key);
-    const found = foundFailure(first, outcome, job);
-    this.#failures.set(key, known ? withRun(known, found) : found);
+    countIn(this.#failures, groupOf(outcome), foundFailure(first, outcome, job));
   }
 
   #advise(outcome: Outcome, job: Job): void {
     const first = outcome.failures[0]!;
-    const key = advisoryGroupOf(first);
-    const known = this.#advisories.get(key);
-    const found = foundFailure(first, outcome, job);
-    this.#advisories.set(key, known ? withRun(known, found) : found);
+    countIn(this.#advisories, advisoryGroupOf(first), foundFailure(first, outcome, job));
   }
 
   #miss(outcome: Outcome, job: Job): void {
     const { kind, seed, message = "", hang, diagnostics } = outcome;
     const key = groupOf({ ...outcome, failures: [] });
-    const known = this.#missing.get(key);
-    const first = { kind, message, seed, runs: 1, ...(job.overrides && { job }), ...(hang !== undefined && { hang }),
-      ...(diagnostics !== undefined && { diagnostics }) };
-    this.#missing.set(key, known === undefined ? first : { ...known, runs: known.runs + 1 });
+    const known = this.#missing.get(key) ??
+      { kind, message, seed, runs: 0, job: job.overrides && job, hang, diagnostics };
+    this.#missing.set(key, { ...known, runs: known.runs + 1 });
   }
 }
 
-function byName([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number {
-  return a < b ? -1 : 1;
+function countIn(groups: Map<string, FoundFailure>, key: string, found: FoundFailure): void {
+  const known = groups.get(key);
+  groups.set(key, known ? withRun(known, found) : found);
+}
+
+/** The report of the runs that a journal holds. */
+export function reportOf(outcomes: readonly Outcome[]): HuntReport {
+  const tally = new Tally();
+  for (const outcome of outcomes) tally.add(outcome, { index: outcome.index, seed: outcome.seed });
+  return tally.report();
 }

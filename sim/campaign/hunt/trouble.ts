@@ -8,6 +8,7 @@
  * with the options from `askingFor`, and passes the outcome to `remainsIn`. A trouble of the kind `wait` is an
  * outage.
  */
+import { sumBy } from "../../data/sum.ts";
 import { countOf, formatDuration, formatInstant } from "../../explain/index.ts";
 import { outageText, withStatedLength } from "../../explain/outages.ts";
 import type { Waits } from "../../explain/wait.ts";
@@ -16,6 +17,7 @@ import { isLevel } from "../../scenario/format/index.ts";
 import type { RunResult } from "../../result/result.ts";
 import type { RunOptions, RunOutcome } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { capitalized } from "../../text/capitalized.ts";
 
 export interface Trouble {
   readonly kind: "violation" | "level" | "expectation" | "loss" | "wait";
@@ -79,7 +81,7 @@ export function troubleOf(result: RunResult, waits: Pick<Waits, "first" | "outag
   if (wait === undefined) return undefined;
   const longestListed = outages.reduce((most, outage) => (lengthOf(outage) > lengthOf(most) ? outage : most));
   const longest = withStatedLength(longestListed, result.facts);
-  const totalNs = outages.reduce((sum, outage) => sum + lengthOf(outage), 0);
+  const totalNs = sumBy(outages, lengthOf);
   const message =
     outages.length === 1
       ? sentence(`${outageText(longest, "past")}, starting at ${formatInstant(longest.fromNs)}`)
@@ -91,9 +93,8 @@ function sentence(text: string): string {
   const trimmed = text.trim();
   // A name such as n5 is not capitalized.
   const startsWithName = /^[a-z-]+\d/.test(trimmed);
-  const initial = startsWithName ? trimmed.charAt(0) : trimmed.charAt(0).toUpperCase();
   const fullStop = /[.!?…]$/.test(trimmed) ? "" : ".";
-  return `${initial}${trimmed.slice(1)}${fullStop}`;
+  return (startsWithName ? trimmed : capitalized(trimmed)) + fullStop;
 }
 
 export interface Remains {

@@ -224,7 +224,7 @@ function checkFields({ plan, job }: SeedContext, run: Run, reviewed: RunOutcome,
   const { swarm, dropped = [] } = planFor(plan, job);
 
   const names = swarm ? scenario.expect.map(expectationName) : result.expectations.map(({ name }) => name);
-  const made = madeChecks(names, scenario, planFor(plan, job));
+  const made = madeChecks(names, scenario, { dropped });
 
   // A generated run does not count its unfinished work if the user turned that check off.
   const { unfinished, ownInvariants } = result;

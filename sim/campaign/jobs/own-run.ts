@@ -42,8 +42,7 @@ export function runOwnScenario(seed: SeedContext): RunSummary {
   if (quickRun?.kind === "pass") return withGaps(quickRun, [{ name: "run", reason: "endedEarly" }]);
 
   const faults = faultsOfSeed(plan, job.seed, protocols);
-  const scenario =
-    faults.length > 0 ? scenarioOf(plan, job, protocols, faults) : recall(plan, job, protocols, scenarioOf);
+  const scenario = faults.length > 0 ? scenarioOf(plan, job, protocols, faults) : recall(plan, job, protocols);
   return runWhole(seed, scenario, options, isLean);
 }
 

@@ -6,6 +6,7 @@
  */
 import { parseDocument } from "yaml";
 import { equal } from "../../data/equal.ts";
+import { isRecord } from "../../data/is-record.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { CampaignPlan } from "../jobs/job.ts";
 import type { SweepCell } from "../sweep/matrix.ts";
@@ -13,8 +14,6 @@ import { digestOf, isSameScenario, type JournalHeader } from "./journal.ts";
 
 type Data = { readonly [key: string]: unknown };
 type StoredPlan = JournalHeader["plan"];
-
-const isMap = (value: unknown): value is Data => typeof value === "object" && value !== null && !Array.isArray(value);
 
 const dataOf = (text: string): Data => parseDocument(text, { merge: true }).toJS({ maxAliasCount: -1 }) ?? {};
 
@@ -24,7 +23,7 @@ const dataOf = (text: string): Data => parseDocument(text, { merge: true }).toJS
  */
 export function digestOfInput(text: string, overrides: readonly Override[], files: readonly unknown[]): string {
   const { experiment, ...settings } = dataOf(text);
-  const varied = isMap(experiment) ? { ...experiment, repeat: undefined } : {};
+  const varied = isRecord(experiment) ? { ...experiment, repeat: undefined } : {};
   const set = overrides.flatMap(({ path, value }) => (path === "experiment.repeat" ? [] : [path, value]));
   return digestOf(JSON.stringify([{ ...settings, writtenBy: undefined }, varied, set, files]));
 }
@@ -50,7 +49,7 @@ export function isSameHunt(
 
 function checksIn(text: string): Data {
   const { expect } = dataOf(text);
-  return isMap(expect) ? expect : {};
+  return isRecord(expect) ? expect : {};
 }
 
 /** A sweep sets these in each cell, so that all cells cover the same period. */

@@ -83,10 +83,10 @@ export class JournalError extends Error {
 export function journalHeader(program: string, plan: CampaignPlan, firstSeed: number, steering?: string): JournalHeader {
   const { module, otherModules, model, invariants, ...rest } = plan;
   const named = (one: PlannedModule): NamedModule =>
-    ({ name: one.name, digest: digestOf(one.text), ...(one.identity && { identity: one.identity }) });
-  return { journal: JOURNAL_VERSION, program, firstSeed, plan: { ...rest, module: module && named(module) }, ...(model !== undefined && { model: named(model) }),
-    ...(otherModules !== undefined && { otherModules: otherModules.map(named) }),
-    ...(invariants !== undefined && { invariants: named(invariants) }), ...(steering !== undefined && { steering }) };
+    ({ name: one.name, digest: digestOf(one.text), identity: one.identity });
+  return { journal: JOURNAL_VERSION, program, firstSeed, plan: { ...rest, module: module && named(module) },
+    model: model && named(model), otherModules: otherModules?.map(named),
+    invariants: invariants && named(invariants), steering };
 }
 
 /** One line of a journal, its newline included. */
@@ -127,7 +127,7 @@ export function readJournal(lines: Iterable<string>, name: string): Journal {
     } else if ("end" in entry) [isEnded, endedBy, asWritten] = [true, entry.by, entry.asWritten];
   }
   return { header: header ?? headerOf(undefined, name), outcomes, elapsedMs, isEnded, endedBy: isEnded ? endedBy : undefined, damaged,
-    ...(asWritten && { asWritten }) };
+    asWritten };
 }
 
 function headerOf(entry: JournalEntry | undefined, name: string): JournalHeader {

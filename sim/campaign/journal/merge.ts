@@ -1,4 +1,5 @@
 /** What the shards of a campaign come to together: what one machine would have reported. */
+import { maxOf } from "../../data/sum.ts";
 import { isChecksum } from "../../run/lean.ts";
 import { withWritten } from "../hunt/as-written.ts";
 import { isEnd } from "../jobs/loop.ts";
@@ -6,7 +7,7 @@ import type { Outcome } from "../jobs/job.ts";
 import { differencesOf, JournalError, type Journal, type JournalHeader } from "./journal.ts";
 import { indexOf, placeOf, runsOf, shardName, type Shard, type ShardHeader } from "./shard.ts";
 import { seedAt } from "../jobs/seeds.ts";
-import { Tally, type HuntReport } from "../hunt/tally.ts";
+import { reportOf, type HuntReport } from "../hunt/tally.ts";
 
 /** A shard's journal, and where it was found. */
 export interface FoundShard {
@@ -54,11 +55,10 @@ export function mergeShards(found: readonly FoundShard[]): MergedShards {
   const end = asWritten?.endsHunt ? -1 : campaign.keepGoing ? undefined : sorted.find(isEnd)?.index;
   const last = Math.min(end ?? Infinity, (campaign.runs ?? Infinity) - 1);
   const outcomes = sorted.filter(({ index }) => index <= last);
-  const tally = new Tally();
-  for (const outcome of outcomes) tally.add(outcome, { index: outcome.index, seed: outcome.seed });
-  const report = withWritten(tally.report(), asWritten);
+  const report = withWritten(reportOf(outcomes), asWritten);
   const missing = missingOf(shards, all, { ...campaign, firstSeed: header.firstSeed, last });
-  return { header, campaign, outcomes, report, missing, ended: endOf(report, campaign, missing), elapsedMs: shards.reduce((most, { journal }) => Math.max(most, journal.elapsedMs), 0) };
+  return { header, campaign, outcomes, report, missing, ended: endOf(report, campaign, missing),
+    elapsedMs: maxOf(shards, ({ journal }) => journal.elapsedMs, 0) };
 }
 
 function endOf({ failures, runs, asWritten }: HuntReport, campaign: ShardHeader, missing: readonly MissingShard[]): MergedShards["ended"] {

@@ -1,11 +1,11 @@
 /** What the protocol may assume of the run that was found. A smaller run without it could fail the correct protocol too. */
 import { median } from "../../kernel/distribution.ts";
-import type { AnyProtocol, Shape } from "../../protocol.ts";
+import type { AnyProtocol } from "../../protocol.ts";
 import { baseChecksOf, bundledProtocols } from "../../protocol/invariants/bundled.ts";
 import { settlingTimeOf } from "../../protocol/invariants/settling.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Failure } from "../jobs/job.ts";
-import { readOptions } from "../swarm/written-options.ts";
+import { readOptions, shapesOf, weakens } from "../swarm/written-options.ts";
 import { durationsOf } from "../swarm/timescale.ts";
 import { sectionOf, timeOf, type Fields, type ScenarioData } from "./data.ts";
 import { NEEDS_RECOVERY } from "./fair.ts";
@@ -52,8 +52,8 @@ export function keepsClientsPatient({ name }: Failure, original: ScenarioData, {
 /** A user's option with `weakens` selects the code under test. Unlike a bundled one's, its default may be the bug. */
 export function keepsOwnSwitches(original: ScenarioData, protocol: AnyProtocol): Check {
   const bundled = (baseChecksOf(protocol)?.origin ?? bundledProtocols.get(protocol.name))?.options ?? {};
-  const names = Object.entries<Shape>(protocol.options ?? {})
-    .filter(([name, shape]) => "weakens" in shape && shape.weakens === true && !(name in bundled))
+  const names = Object.entries(shapesOf(protocol))
+    .filter(([name, shape]) => weakens(shape) && !(name in bundled))
     .map(([name]) => name);
   if (names.length === 0) return () => true;
   const valuesOf = (data: ScenarioData): string => {

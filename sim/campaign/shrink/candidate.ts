@@ -2,6 +2,7 @@
  * Reads a candidate scenario. Parsing a thousand scripted operations or pins takes longer than running them, so
  * only the rest of a candidate is parsed, and only once for all its seeds.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import { pinOf } from "../../scenario/cluster/timing.ts";
 import type { ScriptedFile } from "../../scenario/file.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -35,8 +36,7 @@ export function scenarioFrom(data: string | ScenarioData, protocols: Registry): 
 }
 
 function parse(data: ScenarioData, protocols: Registry): Scenario {
-  const cache = parsed.get(protocols) ?? new Map<string, Scenario>();
-  parsed.set(protocols, cache);
+  const cache = getOrAdd(parsed, protocols, () => new Map());
   const text = JSON.stringify(data); // JSON is YAML too.
   const scenario = cache.get(text) ?? parseText(text, protocols);
   if (cache.size >= MOST_CACHED) cache.clear();
@@ -65,7 +65,7 @@ function representatives(script: readonly Fields[]): Fields[] {
 /** Items of a list are shared between candidates, and never changed. */
 function once<Result>(convert: (item: Fields) => Result): (item: Fields) => Result {
   const known = new WeakMap<Fields, Result>();
-  return (item) => known.get(item) ?? (known.set(item, convert(item)).get(item) as Result);
+  return (item) => getOrAdd(known, item, () => convert(item));
 }
 
 const operationOf = once((operation) => ({ ...operation, at: timeOf(operation["at"]) }) as ScriptedFile);

@@ -3,6 +3,9 @@
  * leave alone. Equal data is always written as the same text.
  */
 import { Document, isMap, isSeq, type Node } from "yaml";
+import { getOrAdd } from "../../data/maps.ts";
+import { filterEntries, mapValues } from "../../data/records.ts";
+import { ms } from "../../kernel/time.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
 import { formatDuration, parseDuration, QuantityError } from "../../scenario/values/quantities.ts";
 
@@ -79,12 +82,12 @@ function onOneLine(value: unknown): void {
 
 /** A copy without these keys. */
 export function without<Of extends Fields>(fields: Of, ...keys: readonly string[]): Of {
-  return Object.fromEntries(Object.entries(fields).filter(([key]) => !keys.includes(key))) as Of;
+  return filterEntries(fields, (key) => !keys.includes(key)) as Of;
 }
 
 /** A copy with only these keys. */
 export function pick<Of extends Fields>(fields: Of, ...keys: readonly string[]): Of {
-  return Object.fromEntries(Object.entries(fields).filter(([key]) => keys.includes(key))) as Of;
+  return filterEntries(fields, (key) => keys.includes(key)) as Of;
 }
 
 /** Compares as text, as the search does, so the order of keys matters. */
@@ -137,17 +140,17 @@ export function timeOf(value: unknown): number | undefined {
   }
 }
 
-export const timeText = (ns: number): string => formatDuration(ns);
+export const timeText = formatDuration;
+
+/** Runs end on a multiple of this. */
+export const STEP_NS = ms(100);
+export const roundUp = (timeNs: number): number => Math.ceil(timeNs / STEP_NS) * STEP_NS;
 
 /** The gate asks this of every operation of every candidate, and candidates share their items. */
 const startTimes = new WeakMap<Fields, number>();
 
 /** The `at` of a fault, an operation or a pin, in nanoseconds. 0 if it has no single one. */
-export function startOf(item: Fields): number {
-  const startNs = startTimes.get(item) ?? timeOf(item["at"]) ?? 0;
-  startTimes.set(item, startNs);
-  return startNs;
-}
+export const startOf = (item: Fields): number => getOrAdd(startTimes, item, () => timeOf(item["at"]) ?? 0);
 
 /**
  * Replaces every string in a value, such as `n2` or `c1`. If `nameOf` returns undefined, the name leaves its list. An
@@ -161,8 +164,8 @@ export function renamed(value: unknown, nameOf: (name: string) => string | undef
   }
   if (typeof value !== "object" || value === null) return value;
 
-  const entries = Object.entries(value).map(([key, item]): [string, unknown] => [key, renamed(item, nameOf)]);
-  return entries.some(([, item]) => item === undefined) ? undefined : Object.fromEntries(entries);
+  const fields = mapValues(value, (item) => renamed(item, nameOf));
+  return Object.values(fields).includes(undefined) ? undefined : fields;
 }
 
 /** The faults or pins with their new names, without those that name something that is gone. */

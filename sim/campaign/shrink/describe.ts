@@ -1,4 +1,5 @@
 /** Gives a shrunk scenario a name and a description, which say what fails and how little that takes. */
+import { capitalized } from "../../text/capitalized.ts";
 import type { Failure } from "../jobs/job.ts";
 import { faultsOf, pinsOf, sectionOf, type ScenarioData } from "./data.ts";
 import type { Observation } from "./observe.ts";
@@ -37,5 +38,5 @@ function sizeText(data: ScenarioData, operations: number): string {
 function asSentence(message: string): string {
   const text = message.replace(/\s+/g, " ").trim().replace(/\.$/, "");
   const startsWithName = /^[a-z-]+\d/.test(text);
-  return `${startsWithName ? text : text.charAt(0).toUpperCase() + text.slice(1)}.`;
+  return `${startsWithName ? text : capitalized(text)}.`;
 }

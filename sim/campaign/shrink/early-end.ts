@@ -3,7 +3,7 @@
  * in which the fixed design can answer, and in which a "fix" that only postpones the violation by a timeout still fails.
  * The gate takes the cut scenario for the original, so every candidate keeps that tail.
  */
-import { ms, seconds } from "../../kernel/time.ts";
+import { seconds } from "../../kernel/time.ts";
 import { probe } from "../../run/probe.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Failure } from "../jobs/job.ts";
@@ -11,11 +11,19 @@ import { isSafetyCheck } from "../safety.ts";
 import { spyOnContext, timerDelayNs } from "../swarm/spy-context.ts";
 import { durationsOf } from "../swarm/timescale.ts";
 import { truncated, withOnlyExpectation } from "./cut.ts";
-import { faultsOf, readData, sectionOf, timeOf, timeText, withFaults, writeData, type Fields } from "./data.ts";
+import {
+  faultsOf,
+  readData,
+  roundUp,
+  sectionOf,
+  timeOf,
+  timeText,
+  withFaults,
+  writeData,
+  type Fields,
+} from "./data.ts";
 import { OBSERVERS } from "../../observe/index.ts";
 
-/** A round duration is a multiple of this. */
-const STEP_NS = ms(100);
 const SHORTEST_TAIL_NS = seconds(2);
 /** A run is cut only if at most this share of it is left. */
 const MOST_LEFT = 0.75;
@@ -86,5 +94,3 @@ function endingBy(fault: Fields, endNs: number): Fields {
   if (startNs === undefined || lengthNs === undefined || startNs + lengthNs <= endNs) return fault;
   return { ...fault, for: timeText(endNs - startNs) };
 }
-
-const roundUp = (timeNs: number): number => Math.ceil(timeNs / STEP_NS) * STEP_NS;

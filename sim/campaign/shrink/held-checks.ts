@@ -2,29 +2,38 @@
  * Shrinking drops every check but the one that fails. This gives the result back those that hold in its run. Without
  * `progress`, for example, a "fix" that answers no write would pass a file about a stale read.
  */
-import { ms } from "../../kernel/time.ts";
+import { maxOf } from "../../data/sum.ts";
 import { driveNow } from "../../run/drive.ts";
 import { review } from "../../run/run.ts";
 import { lastingKinds } from "../../scenario/cluster/fault-list.ts";
 import { demandsHarm } from "../../scenario/outcome/harm.ts";
 import { promisesIn } from "../../scenario/contract/guarantees.ts";
-import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { Expectation, Scenario } from "../../scenario/scenario.ts";
 import { expectationName } from "../audit/audit.ts";
 import { limitsLostOrDuplicatedWork } from "../hunt/as-written.ts";
 import type { Failure } from "../jobs/job.ts";
 import { judgeRun } from "../jobs/verdict.ts";
 import { huntingOf } from "../subject.ts";
+import { unlessRejected } from "../unless-rejected.ts";
 import { scenarioFrom } from "./candidate.ts";
-import { faultsOf, readData, scriptOf, sectionOf, startOf, timeOf, timeText, without, writeData } from "./data.ts";
+import {
+  faultsOf,
+  readData,
+  roundUp,
+  scriptOf,
+  sectionOf,
+  startOf,
+  timeOf,
+  timeText,
+  without,
+  writeData,
+} from "./data.ts";
 import type { Fields, ScenarioData } from "./data.ts";
 import { isSameFailure } from "./search.ts";
 import type { ShrinkOptions, Shrunk } from "./shrink.ts";
 import { OBSERVERS } from "../../observe/index.ts";
 
 const DEFAULT_STEPS = 5_000_000;
-/** A round duration is a multiple of this. */
-const STEP_NS = ms(100);
 
 interface CheckedRun {
   /** The names of the checks that passed. */
@@ -90,9 +99,9 @@ function withTimeToAnswer(
   if (script === undefined) return data;
 
   const { duration, workload } = scenarioFrom(data, protocols).world;
-  const faultEndsNs = faultsOf(data).map((fault) => (timeOf(fault["at"]) ?? 0) + (timeOf(fault["for"]) ?? 0));
-  const lastNs = [...faultEndsNs, ...script.map(startOf)].reduce((latest, ns) => Math.max(latest, ns), 0);
-  const deadlineNs = Math.ceil((lastNs + withinNs) / STEP_NS) * STEP_NS;
+  const faultEndsNs = faultsOf(data).map((fault) => startOf(fault) + (timeOf(fault["for"]) ?? 0));
+  const lastNs = Math.max(0, ...faultEndsNs, maxOf(script, startOf));
+  const deadlineNs = roundUp(lastNs + withinNs);
   const addedNs = Math.min(deadlineNs - workload.until, original.world.duration - duration);
   if (addedNs <= 0) return data;
 
@@ -114,13 +123,8 @@ function holdsBesideFailure(name: string, candidate: ScenarioData, options: Shri
 
 /** Runs a candidate. Both lists are empty if it has no room for one of its checks, such as no time to converge. */
 function checksOf(candidate: ScenarioData, { protocols, limits = {} }: ShrinkOptions): CheckedRun {
-  let scenario: Scenario;
-  try {
-    scenario = scenarioFrom(candidate, protocols);
-  } catch (error) {
-    if (error instanceof InputError) return { held: [], failures: [] };
-    throw error;
-  }
+  const scenario = unlessRejected(() => scenarioFrom(candidate, protocols));
+  if (scenario === undefined) return { held: [], failures: [] };
 
   const driving = { mostSteps: limits.mostEvents ?? DEFAULT_STEPS };
   const { run } = driveNow(scenario, OBSERVERS, { budget: limits.budget, purpose: "control" }, driving);

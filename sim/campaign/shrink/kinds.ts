@@ -1,4 +1,5 @@
 /** The passes that make each fault plainer: one time in place of a series, named nodes, and a simpler kind. */
+import { mapValues } from "../../data/records.ts";
 import { kindsRankedBy } from "../../faults/kinds.ts";
 import { acceptsAnyMessage } from "../../runtime/any-message.ts";
 import { faults as definitions } from "../../world/faults/index.ts";
@@ -88,11 +89,7 @@ function namedArguments(written: unknown, given: unknown, cluster: readonly stri
   if (areNodes) return given;
   if (!isFields(written)) return written;
 
-  const entries = Object.entries(written).map(([name, argument]) => [
-    name,
-    namedArguments(argument, (given as Fields | null)?.[name], cluster),
-  ]);
-  return Object.fromEntries(entries);
+  return mapValues(written, (argument, name) => namedArguments(argument, (given as Fields | null)?.[name], cluster));
 }
 
 function namedTarget(target: unknown, { nodes, groups }: ObservedFault, cluster: readonly string[]): unknown {
@@ -220,6 +217,5 @@ export function withoutSingletons(target: unknown): unknown {
   if (Array.isArray(target)) return oneOrList(target.map(withoutSingletons));
   if (!isFields(target)) return target;
 
-  const entries = Object.entries(target).map(([key, side]) => [key, key === "link" ? side : withoutSingletons(side)]);
-  return Object.fromEntries(entries);
+  return mapValues(target, (side, key) => (key === "link" ? side : withoutSingletons(side)));
 }

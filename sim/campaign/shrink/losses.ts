@@ -1,5 +1,5 @@
 /** Turns the pins of lost messages back into faults. One outage reads better than a pin for each of its heartbeats. */
-import { faultsOf, pinsOf, timeOf, timeText, without, withFaults, withPins } from "./data.ts";
+import { faultsOf, oneOrList, pinsOf, startOf, timeOf, timeText, withFaults, without, withPins } from "./data.ts";
 import type { Fields, ScenarioData } from "./data.ts";
 import type { Bench, Pass } from "./pass.ts";
 import { neededPins } from "./pins.ts";
@@ -13,7 +13,6 @@ const MOST_ATTEMPTS = 80;
 
 type Span = readonly [fromNs: number, untilNs: number];
 
-const startOf = ({ at }: Fields): number => timeOf(at) ?? 0;
 const spanOf = (item: Fields): Span => [startOf(item), startOf(item) + (timeOf(item["for"]) ?? 0)];
 const inOrder = (items: readonly Fields[]): Fields[] => items.toSorted((a, b) => startOf(a) - startOf(b));
 
@@ -51,10 +50,8 @@ export const lossesAsFaults: Pass = async (bench) => {
 
 /** The widest first: all losses at a node, those of a sender or a receiver, and those of one link. */
 function outagesOf(data: ScenarioData, nodes: readonly string[], lost: readonly Fields[]): Outage[] {
-  const namesIn = (pins: readonly Fields[], key: string): unknown => {
-    const names = [...new Set(pins.map((pin) => pin[key]))].sort();
-    return names.length === 1 ? names[0] : names;
-  };
+  const namesIn = (pins: readonly Fields[], key: string): unknown =>
+    oneOrList([...new Set(pins.map((pin) => pin[key]))].sort());
   const block = (pins: readonly Fields[]): Fields[] => [
     { block: { from: namesIn(pins, "node"), to: namesIn(pins, "to") } },
   ];

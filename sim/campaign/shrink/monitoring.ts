@@ -2,12 +2,13 @@
  * Shrinks a failure of the alerts or the SLO. The workload stays, and the run lasts until the alerts have had their time:
  * any alert would miss an outage that has no traffic, or that the end of the run cuts short.
  */
+import { maxOf } from "../../data/sum.ts";
 import { isMissed } from "../../metrics/alerts/grade.ts";
 import { timingsOf } from "../../metrics/alerts/timing.ts";
 import type { Registry } from "../../scenario/load.ts";
 import { scenarioFrom } from "./candidate.ts";
 import { fewerFaults } from "./cut.ts";
-import { faultsOf, timeOf, timeText, withFaults, without, type Fields, type ScenarioData } from "./data.ts";
+import { faultsOf, sectionOf, timeOf, timeText, withFaults, without, type ScenarioData } from "./data.ts";
 import { joined } from "./gate/faults.ts";
 import { explicitFaults, fewerVictims, plainerLists, plainerWaits, singleStrikes } from "./kinds.ts";
 import type { Observation } from "./observe.ts";
@@ -29,7 +30,7 @@ export const isRetryStorm = ({ alerts, events = 0, operations }: Observation): b
 
 export async function shrinkMonitored(bench: Bench, protocols: Registry): Promise<void> {
   const { search, expectation } = bench;
-  const expect = (search.data["expect"] ?? {}) as Fields;
+  const expect = sectionOf(search.data, "expect");
   const kept = { ...(expect["invariants"] === "off" && { invariants: "off" }), [expectation]: expect[expectation] };
   const rest = without(search.data, ...keysDroppedBy("shrunk"));
   const focused = { ...rest, expect: kept };
@@ -54,9 +55,9 @@ async function aroundOutage(bench: Bench, focused: ScenarioData, protocols: Regi
   if (seen === undefined || outage === undefined || scenario.monitoring === undefined) return;
   const { rules = [], scrapeIntervalNs } = scenario.monitoring;
   const timingOf = timingsOf(rules, scrapeIntervalNs / MS);
-  const delayMs = Math.max(0, ...rules.map((rule) => timingOf(rule).delayMs + rule.intervalMs));
+  const delayMs = maxOf(rules, (rule) => timingOf(rule).delayMs + rule.intervalMs, 0);
   // An outage is not missed while an alert is still pending, so the shorter end is safe to try.
-  const endsNs = [delayMs, delayMs + Math.max(0, ...rules.map(({ forMs }) => forMs))].map(
+  const endsNs = [delayMs, delayMs + maxOf(rules, ({ forMs }) => forMs, 0)].map(
     (ms) => (Math.ceil((outage.untilNs + ms * MS) / SECOND) + 1) * SECOND,
   );
   const [fromNs, untilNs] = [Math.floor(outage.fromNs / SECOND) * SECOND, Math.ceil(outage.untilNs / SECOND) * SECOND];

@@ -1,4 +1,6 @@
 /** The passes that make a generated cluster smaller. The nodes that remain are numbered from 1 again. */
+import { mapValues } from "../../data/records.ts";
+import { sumBy } from "../../data/sum.ts";
 import { calmText } from "../hunt/least-nodes.ts";
 import { faultsOf, numberedNames, pinsOf, renamed, renamedItems, scriptOf, sectionOf, without } from "./data.ts";
 import { withFaults, withPins, withScript, type Fields, type ScenarioData } from "./data.ts";
@@ -19,16 +21,15 @@ interface NodeGroup {
 
 /** Takes the roles out of their zones. Their nodes keep their names, and can then be counted down. */
 export const plainerRoles: Pass = async ({ search, seeds }) => {
-  const roles = Object.entries(sectionOf(search.data, "roles"));
-  if (roles.every(([, size]) => typeof size === "number")) return;
+  const roles = sectionOf(search.data, "roles");
+  if (Object.values(roles).every((size) => typeof size === "number")) return;
 
-  const totals = Object.fromEntries(roles.map(([role, size]) => [role, totalOf(size)]));
-  await search.accepts({ ...search.data, roles: totals }, seeds);
+  await search.accepts({ ...search.data, roles: mapValues(roles, totalOf) }, seeds);
 };
 
 function totalOf(size: unknown): number {
   if (typeof size === "number") return size;
-  return Object.values(size as Fields).reduce((sum: number, inZone) => sum + totalOf(inZone), 0);
+  return sumBy(Object.values(size as Fields), totalOf);
 }
 
 export const fewerNodes: Pass = async (bench) => {

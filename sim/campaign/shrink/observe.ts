@@ -126,7 +126,7 @@ class Observer implements TraceSink {
     else if (kind === "deliver") this.#latenciesNs.push(time - (this.#sentNs.get(event.message) ?? time));
     else if (kind === "drop") this.#lost += 1;
     else if (kind === "invoke") this.#onInvoke(event);
-    else if (kind === "ok" || kind === "fail" || kind === "info") this.#onEnd(event);
+    else if (kind === "ok") this.succeeded.add(event.operation);
     else if (kind === "fault") this.#onFault(event);
     else if (kind === "faultEnd") this.#onFaultEnd(event);
     else if (kind === "emit") this.#onEmit(event);
@@ -151,10 +151,6 @@ class Observer implements TraceSink {
       steps: stepsIn(event),
       to: "",
     });
-  }
-
-  #onEnd({ kind, operation: id }: TraceEvent): void {
-    if (kind === "ok") this.succeeded.add(id);
   }
 
   #onSend(event: TraceEvent): void {

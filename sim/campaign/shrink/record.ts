@@ -1,4 +1,5 @@
 /** Turns the samples of a run into pins, so that a run with fewer operations or faults keeps the timing of the rest. */
+import { getOrAdd } from "../../data/maps.ts";
 import { subjectKey, type Sample, type SampleListener, type SampleSubject } from "../../world/timing.ts";
 import { timeText, type Fields } from "./data.ts";
 
@@ -25,9 +26,7 @@ export class Recording {
   readonly #tracks = new Map<string, { readonly subject: SampleSubject; readonly instants: Instant[] }>();
 
   readonly listener: SampleListener = (subject, timeNs, sample) => {
-    const key = subjectKey(subject);
-    const track = this.#tracks.get(key) ?? { subject, instants: [] };
-    this.#tracks.set(key, track);
+    const track = getOrAdd(this.#tracks, subjectKey(subject), () => ({ subject, instants: [] }));
     const last = track.instants.at(-1);
     if (last?.timeNs === timeNs) last.samples.push(sample);
     else track.instants.push({ timeNs, fromNs: timeNs, samples: [sample] });

@@ -6,9 +6,7 @@ import { GENERATORS } from "./gate/generated.ts";
 import type { Observation } from "./observe.ts";
 import type { Pass } from "./pass.ts";
 import type { Search } from "./search.ts";
-
-/** The operations of a longer script are not edited one by one. */
-const MAX_EDITED = 60;
+import { MAX_EDITED } from "./times.ts";
 
 type Edit = (operation: Fields) => Fields;
 

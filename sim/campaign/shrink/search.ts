@@ -4,6 +4,7 @@
  * A candidate is confined by the gate, run unless it was before, and kept if it fails in the same way and is fair. With
  * several workers, likely candidates start early. That never changes the result, because outcomes are used in order.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import { MOST_VALUES } from "../../scenario/reading/document.ts";
 import type { Failure, Outcome } from "../jobs/job.ts";
 import { hash32 } from "../journal/hash.ts";
@@ -61,7 +62,7 @@ export interface SearchOptions {
   readonly isStopped?: (() => boolean) | undefined;
   /** Called when `data` has changed. */
   readonly onSmaller?: (() => void) | undefined;
-  readonly onAttempt?: ((attempts: number, isSmaller: boolean) => void) | undefined;
+  readonly onAttempt?: ((attempts: number) => void) | undefined;
 }
 
 export type Limit = "stopped" | "attempts" | "events";
@@ -83,10 +84,7 @@ export function fitsInFile(data: ScenarioData): boolean {
 const pinNumbers = new WeakMap<Fields, number>();
 let nextPinNumber = 0;
 
-function numberOf(pin: Fields): number {
-  if (!pinNumbers.has(pin)) pinNumbers.set(pin, nextPinNumber++);
-  return pinNumbers.get(pin) as number;
-}
+const numberOf = (pin: Fields): number => getOrAdd(pinNumbers, pin, () => nextPinNumber++);
 
 /** A longer key is hashed. */
 const MAX_KEY_LENGTH = 2_000;
@@ -190,10 +188,9 @@ export class Search {
   }
 
   /** Keeps the first of them that fails the same way. */
-  async acceptsOne(candidates: Iterable<ScenarioData>, seeds = 0): Promise<boolean> {
-    const listed = [...candidates];
-    for (const [position, candidate] of listed.entries()) {
-      this.prefetch(() => listed.slice(position));
+  async acceptsOne(candidates: readonly ScenarioData[], seeds = 0): Promise<boolean> {
+    for (const [position, candidate] of candidates.entries()) {
+      this.prefetch(() => candidates.slice(position));
       if (await this.accepts(candidate, seeds)) return true;
     }
     return false;
@@ -294,7 +291,7 @@ export class Search {
     this.#events += outcome.events;
 
     const isSame = this.#failsAlike(key, candidate, outcome);
-    this.#options.onAttempt?.(this.attempts, isSame);
+    this.#options.onAttempt?.(this.attempts);
     if (!isSame) {
       this.#refuted.add(key);
       if (outcome.kind === "error") return "no run";

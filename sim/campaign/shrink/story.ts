@@ -1,6 +1,6 @@
 /** The first candidate for an architecture: only the operations of the failure's story, and the faults that met them. */
 import type { ChangeStory } from "../../explain/changes.ts";
-import { faultsOf, scriptOf, timeOf, withFaults, withScript, type Fields, type ScenarioData } from "./data.ts";
+import { faultsOf, scriptOf, startOf, withFaults, withScript, type Fields, type ScenarioData } from "./data.ts";
 import type { Observation } from "./observe.ts";
 import type { Pass } from "./pass.ts";
 import { scripted } from "./script.ts";
@@ -23,7 +23,7 @@ export function outlineOf({ steps, operations = [] }: ChangeStory, invoked: read
 
 /** A client performs its scripted operations in order of time. */
 function storyScript(script: readonly Fields[], { operations }: Observation, story: StoryOutline): Fields[] {
-  const inOrder = script.toSorted((a, b) => (timeOf(a["at"]) ?? 0) - (timeOf(b["at"]) ?? 0));
+  const inOrder = script.toSorted((a, b) => startOf(a) - startOf(b));
   const kept = story.operations.map((at) => {
     const { client } = operations[at]!;
     const nth = operations.slice(0, at).filter((earlier) => earlier.client === client).length;

@@ -1,4 +1,5 @@
 /** The passes that make times short and round. */
+import { mapValues } from "../../data/records.ts";
 import { ms, seconds } from "../../kernel/time.ts";
 import { faultsOf, pinsOf, scriptOf, startOf, timeOf, timeText, without } from "./data.ts";
 import { withFaultAt, withFaults, withPins, withScript, type Fields, type ScenarioData } from "./data.ts";
@@ -156,13 +157,11 @@ function rounded(data: ScenarioData, unitNs: number, onlyPosition?: number): Sce
 }
 
 function mapTimes(data: ScenarioData, change: (timeNs: number, isLength: boolean) => number): ScenarioData {
-  const changed = (item: Fields): Fields => {
-    const entries = Object.entries(item).map(([key, value]): [string, unknown] => {
+  const changed = (item: Fields): Fields =>
+    mapValues(item, (value, key) => {
       const timeNs = key === "at" || key === "for" ? timeOf(value) : undefined;
-      return [key, timeNs === undefined ? value : timeText(change(timeNs, key === "for"))];
+      return timeNs === undefined ? value : timeText(change(timeNs, key === "for"));
     });
-    return Object.fromEntries(entries);
-  };
 
   const withChangedFaults = withFaults(data, faultsOf(data).map(changed));
   const script = scriptOf(data);

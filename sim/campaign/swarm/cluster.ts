@@ -2,8 +2,10 @@
  * The size of a generated cluster, and the names of its nodes. A scenario has `nodes: 5`, or for a protocol with roles
  * a count for each, as in `roles: { broker: 3, controller: 1 }`. With roles, `nodes` counts the role that holds the data.
  */
+import { mapValues } from "../../data/records.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { namesByRole, usualCount } from "../../scenario/cluster/roles.ts";
+import { numberedNames } from "../shrink/data.ts";
 import { isFields, type Fields } from "./data.ts";
 import { factor, type Choose, type Factor } from "./design.ts";
 import { hasEpisodes } from "./episodes.ts";
@@ -79,18 +81,18 @@ function nodesOfRole(protocol: AnyProtocol, scenario: Fields, role: string): unk
 export function nodeNames(protocol: AnyProtocol, scenario: Fields): string[] {
   if (protocol.roles === undefined) return expandNodes(scenario["nodes"] ?? DEFAULT_NODES, "");
 
-  const counts = Object.entries(protocol.roles).map(([name, role]) => {
+  const counts = mapValues(protocol.roles, (role, name) => {
     const nodes = nodesOfRole(protocol, scenario, name) ?? usualCount(role);
-    return [name, expandNodes(nodes, "").length];
+    return expandNodes(nodes, "").length;
   });
-  return namesByRole(Object.fromEntries(counts));
+  return namesByRole(counts);
 }
 
 /** `2` gives n1 and n2, `{ eu: 2 }` gives eu-1 and eu-2, and a list has the names themselves. */
 function expandNodes(nodes: unknown, prefix: string): string[] {
   if (Array.isArray(nodes)) return nodes.map(String);
   if (isFields(nodes)) return Object.entries(nodes).flatMap(([zone, inner]) => expandNodes(inner, `${prefix}${zone}-`));
-  return Array.from({ length: Number(nodes) }, (_, index) => `${prefix || "n"}${index + 1}`);
+  return numberedNames(prefix || "n", Number(nodes));
 }
 
 /** The top-level zones of `nodes: { eu: 3, us: 2 }`. */

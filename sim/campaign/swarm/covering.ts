@@ -6,6 +6,7 @@
  * index of one of that setting's values. So a few runs already have every combination of two settings, such as five
  * nodes with a slow disk.
  */
+import { countBelow } from "../../data/count-below.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
 import { pairAt, Triples, UNSEEN } from "./triples.ts";
 
@@ -62,7 +63,7 @@ export class CoveringArray {
     const chosen: number[] = [];
     this.#triples?.startRow();
     for (const column of [...shuffled.filter(isGate), ...shuffled.filter((candidate) => !isGate(candidate))]) {
-      const below = countBelow(this.#offsets[column]!, chosen);
+      const below = countBelow(chosen, this.#offsets[column]!);
       this.#triples?.select(chosen, below);
       row[column] = this.#bestLevel(column, row, chosen);
       const level = this.#offsets[column]! + row[column];
@@ -107,9 +108,3 @@ export class CoveringArray {
 }
 
 const pairOf = (level: number, other: number): number => (level > other ? pairAt(level, other) : pairAt(other, level));
-
-function countBelow(level: number, chosen: readonly number[]): number {
-  let count = 0;
-  while (count < chosen.length && chosen[count]! < level) count += 1;
-  return count;
-}

@@ -1,4 +1,6 @@
 /** Scenarios as plain data, written as a scenario file would be. */
+import { filterEntries } from "../../data/records.ts";
+import { sumBy } from "../../data/sum.ts";
 import { ms, NS_PER_MS } from "../../kernel/time.ts";
 import { formatDuration, parseDuration } from "../../scenario/values/quantities.ts";
 import { isRecord } from "../../data/is-record.ts";
@@ -30,11 +32,11 @@ export function millisecondsOf(value: unknown): number | undefined {
 export function compact(fields: Fields): Fields {
   const isEmpty = (value: unknown): boolean =>
     value === undefined || value === null || (isFields(value) && Object.keys(value).length === 0);
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => !isEmpty(value)));
+  return filterEntries(fields, (_, value) => !isEmpty(value));
 }
 
 export function omit(fields: Fields, keys: readonly string[]): Fields {
-  return Object.fromEntries(Object.entries(fields).filter(([key]) => !keys.includes(key)));
+  return filterEntries(fields, (key) => !keys.includes(key));
 }
 
 /** Multiplies every duration in the value, including those in ranges and distributions. */
@@ -52,8 +54,5 @@ export function scaleTimes<Value>(value: Value, factor: number): Value {
 /** The number of clients, of all kinds together. */
 export function clientCount(workload: Fields | undefined): number {
   const clients = workload === undefined ? 0 : (workload["clients"] ?? 3);
-  return (isFields(clients) ? Object.values(clients) : [clients]).reduce<number>(
-    (sum, count) => sum + Number(count),
-    0,
-  );
+  return sumBy(isFields(clients) ? Object.values(clients) : [clients], Number);
 }

@@ -9,6 +9,7 @@
  * - `kind`, such as "churn" or "outlasting", is the kind of run (see `run-kinds.ts`). `context.liveness` is set for
  *   a run that tests progress under a lasting condition, and `context.additional` for an extra run of a seed.
  */
+import { sumBy } from "../../data/sum.ts";
 import { looksAtEnd } from "../../observe/checks/rules/calm.ts";
 import { promisesUnder } from "../../scenario/contract/guarantees.ts";
 import type { FaultWindow, RunContext } from "./context.ts";
@@ -101,7 +102,7 @@ export function outlineOf(context: RunContext, base: SwarmData, windowScale = 1)
 
   // If the load comes in stages, the window covers all of them.
   if (context.load !== undefined) {
-    const loadEndMs = context.load.reduce((sumMs, [lengthMs]) => sumMs + lengthMs, 0);
+    const loadEndMs = sumBy(context.load, ([lengthMs]) => lengthMs);
     return { ending, window: { fromMs: 0, untilMs: Math.ceil(loadEndMs) } };
   }
 

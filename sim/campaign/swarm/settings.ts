@@ -1,4 +1,5 @@
 /** The factors that vary in a protocol's hunt, and their values for a seed. */
+import { getOrAdd } from "../../data/maps.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { clusterFactors } from "./cluster.ts";
 import { Design, type Choose } from "./design.ts";
@@ -16,24 +17,24 @@ const designs = new WeakMap<AnyProtocol, Map<string, Design>>();
 
 /** Each kind of run has its own design. None depends on the settings that are held fixed. */
 function designOf(protocol: AnyProtocol, profile: Profile, kind: RunKind, variesOptIn: boolean): Design {
-  const known = designs.get(protocol) ?? new Map<string, Design>();
-  designs.set(protocol, known);
+  const known = getOrAdd(designs, protocol, () => new Map());
   const key = `${kind}/${profile.leastNodes}/${profile.hasLeader}/${variesOptIn}`;
-  const design =
-    known.get(key) ??
-    new Design(kind, [
-      ...clusterFactors(protocol, { leastNodes: profile.leastNodes, kind }),
-      ...optionFactors(protocol, variesOptIn),
-      ...(kind === "outlasting" ? [shortRetentions(protocol)] : []),
-      ...workloadFactors(protocol, profile, kind),
-      ...environmentFactors(kind),
-      ...outlineFactors(kind),
-      ...faultFactors(protocol, kind),
-      ...episodeFactors(kind),
-      ...phaseFactors(kind),
-    ]);
-  known.set(key, design);
-  return design;
+  return getOrAdd(
+    known,
+    key,
+    () =>
+      new Design(kind, [
+        ...clusterFactors(protocol, { leastNodes: profile.leastNodes, kind }),
+        ...optionFactors(protocol, variesOptIn),
+        ...(kind === "outlasting" ? [shortRetentions(protocol)] : []),
+        ...workloadFactors(protocol, profile, kind),
+        ...environmentFactors(kind),
+        ...outlineFactors(kind),
+        ...faultFactors(protocol, kind),
+        ...episodeFactors(kind),
+        ...phaseFactors(kind),
+      ]),
+  );
 }
 
 interface Place {

@@ -1,4 +1,5 @@
 /** Wraps a protocol, so that every call that its nodes' handlers make on `ctx` is reported. */
+import { mapValues } from "../../data/records.ts";
 import type { AnyProtocol, Ctx } from "../../protocol.ts";
 import { acceptsAnyMessage } from "../../runtime/any-message.ts";
 
@@ -13,8 +14,7 @@ export function spyOnContext(protocol: AnyProtocol, onCall: OnCall): AnyProtocol
   const wrap = (handler: AnyFunction): AnyFunction => {
     return (...args) => handler(...args.map((arg) => (isContext(arg) ? spyOn(arg, onCall) : arg)));
   };
-  const wrapTable = (handlers: object = {}) =>
-    Object.fromEntries(Object.entries(handlers).map(([name, handler]) => [name, wrap(handler as AnyFunction)]));
+  const wrapTable = (handlers: object = {}) => mapValues(handlers, wrap);
 
   const { boot, onStart, onMessage, onTimer, onRequest } = protocol;
   return {

@@ -1,4 +1,5 @@
 /** Describes a scenario that is still data to the protocol's `promisesWith`, and to the `expect` of its plan. */
+import { maxOf } from "../../data/sum.ts";
 import type { AnyProtocol, Settings, SwarmRun } from "../../protocol.ts";
 import { LEAST_RETRANSMISSION_NS } from "../../world/network/connection.ts";
 import { nodeNames } from "./cluster.ts";
@@ -59,7 +60,7 @@ function mayOccurAtRandom({ faults = [] }: SwarmData, feature: string): boolean 
 
 /** The latest end of the scenario's faults, leaving out `random` items without a window. */
 export function faultsEndMs({ faults = [], duration }: SwarmData): number {
-  return Math.max(0, ...faults.map((item) => faultEndMs(item, duration ?? "10s")));
+  return maxOf(faults, (item) => faultEndMs(item, duration ?? "10s"), 0);
 }
 
 function faultEndMs(item: Fields, runDuration: unknown): number {

@@ -2,6 +2,7 @@
  * Reads and merges a protocol's options as a scenario file has them, such as `{ config: { heartbeat: "50ms" } }`. A
  * `Shape` declares the type of one option. The options of a protocol's part are nested under the part's name.
  */
+import { filterEntries, mapValues } from "../../data/records.ts";
 import type { AnyProtocol, Shape, Swarm } from "../../protocol.ts";
 import { declaredParts } from "../../protocol/parts.ts";
 import { defaultOf } from "../../scenario/reading/collections.ts";
@@ -32,11 +33,10 @@ export function partOf(protocol: AnyProtocol, name: string): AnyProtocol | undef
 export const readOptions = (protocol: AnyProtocol, written: Fields): Fields => readFields(shapesOf(protocol), written);
 
 function readFields(shapes: Shapes, written: Fields): Fields {
-  const entries = Object.entries(shapes).map(([name, shape]) => {
-    const value = written[name] === undefined ? defaultOf(shape) : readOption(shape, written[name]);
-    return [name, value];
-  });
-  return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+  const values = mapValues(shapes, (shape, name) =>
+    written[name] === undefined ? defaultOf(shape) : readOption(shape, written[name]),
+  );
+  return filterEntries(values, (_, value) => value !== undefined);
 }
 
 export function readOption(shape: Shape, value: unknown): unknown {
@@ -54,9 +54,7 @@ export function readOption(shape: Shape, value: unknown): unknown {
     case "fields":
       return readFields(shape.fields, value as Fields);
     case "map":
-      return Object.fromEntries(
-        Object.entries(value as Fields).map(([key, item]) => [key, readOption(shape.values, item)]),
-      );
+      return mapValues(value as Fields, (item) => readOption(shape.values, item));
     default:
       return value;
   }
@@ -87,3 +85,7 @@ export function optionPaths(protocol: AnyProtocol, written: Fields = {}): [path:
     return optionPaths(part, written[name] as Fields | undefined).map(([path, value]) => [`${name}.${path}`, value]);
   });
 }
+
+/** The value that a run reads for each option, defaults included, by its path. */
+export const optionValues = (protocol: AnyProtocol, written: Fields) =>
+  new Map(optionPaths(protocol, readOptions(protocol, written)));

@@ -3,6 +3,7 @@
  * read, and which actions were called and succeeded. A problem is reported only for the total. For example, an
  * invariant that one run never evaluated is fine if another run did.
  */
+import { increment } from "../../data/maps.ts";
 import type { Remark } from "../../explain/remarks/remark.ts";
 import { doubtRemarks, pooledEvidence } from "../../observe/checks/rules/invariant-evidence.ts";
 import type { InvariantEvidence } from "../../runtime/invariants/evidence.ts";
@@ -26,7 +27,7 @@ export interface PooledEvidence {
   readonly actions?: readonly ActionCoverage[] | undefined;
 }
 
-const sorted = <Value>(map: ReadonlyMap<string, Value>): [string, Value][] =>
+export const sortedEntries = <Value>(map: ReadonlyMap<string, Value>): [string, Value][] =>
   [...map].sort(([a], [b]) => (a < b ? -1 : 1));
 
 export class EvidenceTally {
@@ -37,7 +38,7 @@ export class EvidenceTally {
   add({ checked, ownInvariants = [], actions = [] }: Pick<Outcome, "checked" | "ownInvariants" | "actions">): void {
     if (checked !== undefined) {
       const counts = (this.#checked ??= new Map<string, number>());
-      for (const name of new Set(checked)) counts.set(name, (counts.get(name) ?? 0) + 1);
+      for (const name of new Set(checked)) increment(counts, name);
     }
     for (const evidence of ownInvariants) {
       this.#invariants.set(evidence.name, pooledEvidence(evidence, this.#invariants.get(evidence.name)));
@@ -49,13 +50,13 @@ export class EvidenceTally {
   }
 
   report(): PooledEvidence {
-    const gaps = sorted(this.#invariants).flatMap(([, evidence]) => invariantGaps(evidence));
-    const doubts = sorted(this.#invariants).flatMap(([, evidence]) => doubtRemarks(evidence));
+    const gaps = sortedEntries(this.#invariants).flatMap(([, evidence]) => invariantGaps(evidence));
+    const doubts = sortedEntries(this.#invariants).flatMap(([, evidence]) => doubtRemarks(evidence));
     return {
-      ...(this.#checked && { checked: Object.fromEntries(sorted(this.#checked)) }),
+      ...(this.#checked && { checked: Object.fromEntries(sortedEntries(this.#checked)) }),
       ...(gaps.length > 0 && { invariantGaps: gaps }),
       ...(doubts.length > 0 && { invariantDoubts: doubts }),
-      ...(this.#actions.size > 0 && { actions: sorted(this.#actions).map(([, action]) => action) }),
+      ...(this.#actions.size > 0 && { actions: sortedEntries(this.#actions).map(([, action]) => action) }),
     };
   }
 }

@@ -13,6 +13,7 @@
  */
 import { knownLevel } from "../../check/known-levels.ts";
 import { implies } from "../../check/lattice.ts";
+import { getOrAdd, increment } from "../../data/maps.ts";
 import {
   checkLabel,
   expiryNs,
@@ -66,20 +67,19 @@ export class GapTally {
 
   add({ checked, checkGaps = [], additionalChecks = [], timers = [], longestFaultNs = 0 }: Partial<Outcome>): void {
     for (const { additional, ...checks } of additionalChecks) {
-      if (!this.#additional.has(additional)) this.#additional.set(additional, new GapTally());
-      this.#additional.get(additional)!.add(checks);
+      getOrAdd(this.#additional, additional, () => new GapTally()).add(checks);
     }
     if (checked === undefined) return;
 
     this.#runs += 1;
     for (const name of checked) {
       const effects = checkGaps.filter((gap) => gap.name === name && gap.hook === undefined).map(effectOf);
-      if (!effects.includes("dropped")) this.#evaluated.set(name, (this.#evaluated.get(name) ?? 0) + 1);
+      if (!effects.includes("dropped")) increment(this.#evaluated, name);
       if (effects.length === 0) this.#onTime.add(name);
     }
 
     for (const label of new Set(checkGaps.filter((gap) => effectOf(gap) === "dropped").map(checkLabel))) {
-      this.#droppingRuns.set(label, (this.#droppingRuns.get(label) ?? 0) + 1);
+      increment(this.#droppingRuns, label);
     }
     for (const gap of checkGaps) {
       const key = `${checkLabel(gap)} ${gap.reason} ${gap.reason === "exempt" ? gap.detail : ""}`;

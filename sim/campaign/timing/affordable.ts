@@ -3,7 +3,7 @@ import type { AnyProtocol } from "../../protocol.ts";
 import { formatDurationRange } from "../../scenario/values/quantities.ts";
 import { LONG_TIMER } from "../../scenario/contract/assumptions.ts";
 import type { Fields } from "../swarm/data.ts";
-import { optionPaths, readOptions } from "../swarm/written-options.ts";
+import { optionValues } from "../swarm/written-options.ts";
 import { MAX_DELAY_RATIO } from "../swarm/timescale.ts";
 import { tiedIn } from "./durations.ts";
 
@@ -21,7 +21,7 @@ interface Scaling {
  */
 export function scaledTogether(protocol: AnyProtocol, real: Fields, scaling: Scaling): Fields | undefined {
   const { fromNs, factor, timescaleNs } = scaling;
-  const values = new Map(optionPaths(protocol, readOptions(protocol, real)));
+  const values = optionValues(protocol, real);
   const durations = tiedIn(protocol)
     .map(({ path }) => ({ path, range: [values.get(path) ?? 0].flat() as number[] }))
     .filter(({ range }) => range.at(-1)! > timescaleNs)

@@ -1,5 +1,6 @@
 /** A campaign's journal on disk. */
-import { closeSync, existsSync, fdatasync, fdatasyncSync, fstatSync, ftruncateSync, openSync, readdirSync, readSync, renameSync, rmSync, writeSync } from "node:fs";
+import { closeSync, existsSync, fdatasync, fdatasyncSync, fstatSync, ftruncateSync, openSync, readdirSync, readSync,
+  renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { getSystemErrorMap } from "node:util";
 import { cannotResumeHint, differencesOf, JournalError, journalLine, readJournal, type Journal, type JournalEntry, type JournalHeader } from "../journal/journal.ts";
@@ -44,10 +45,7 @@ export class JournalFile {
 
   /** Throws a JournalError where there is no room, or the disk fails. */
   write(entry: JournalEntry): void {
-    attempt("write", this.path, () => {
-      const bytes = Buffer.from(journalLine(entry));
-      for (let done = 0; done < bytes.length; ) done += writeSync(this.#file, bytes, done);
-    });
+    attempt("write", this.path, () => writeFileSync(this.#file, journalLine(entry)));
     this.#unsynced += 1;
     if (this.#unsynced >= LINES_PER_SYNC && !this.#isSyncing) this.#sync();
   }

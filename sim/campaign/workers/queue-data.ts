@@ -1,6 +1,7 @@
 /** What the producer of a campaign and its workers leave for each other in redis. */
 import { Queue } from "bullmq";
 import type { Redis } from "ioredis";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { CampaignPlan, Job, Outcome } from "../jobs/job.ts";
 import { PREFIX, Register } from "./register.ts";
 
@@ -79,4 +80,9 @@ export async function removeCampaign(redis: Redis, id: string): Promise<void> {
 export async function removeForgotten(redis: Redis): Promise<void> {
   for (const id of (await campaignsIn(redis).forgotten()).keys()) await removeCampaign(redis, id);
   for (const id of (await workersIn(redis).forgotten()).keys()) await workersIn(redis).remove(id);
+}
+
+/** Waits for work that needs the server, but not for long, because the server may be gone. Ignores its failure. */
+export async function briefly(work: Promise<unknown>, patienceMs = 1_000): Promise<void> {
+  await Promise.race([work, sleep(patienceMs, undefined, { ref: false })]).catch(() => undefined);
 }

@@ -2,10 +2,12 @@
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import { Worker, type Queue } from "bullmq";
+import { setTimeout as sleep } from "node:timers/promises";
 import { ExecutorError, type Executor } from "../jobs/executor.ts";
 import type { Job } from "../jobs/job.ts";
 import { poolExecutor, WorkerStartError } from "./pool.ts";
-import { campaignsIn, MOST_WORKERS_LOST, openQueue, outcomesName, planKey, removeCampaign, removeForgotten, TIMES, workersIn, type CampaignCard, type Delivery, type QueuedPlan, type WorkerCard } from "./queue-data.ts";
+import { briefly, campaignsIn, MOST_WORKERS_LOST, openQueue, outcomesName, planKey, removeCampaign, removeForgotten,
+  TIMES, workersIn, type CampaignCard, type Delivery, type QueuedPlan, type WorkerCard } from "./queue-data.ts";
 import { checkRedis } from "./check-redis.ts";
 import { Connection } from "./redis.ts";
 import { addressOf, refusalOf } from "./refusal.ts";
@@ -112,7 +114,9 @@ class QueueWorker {
         if (!this.#connection.outage.isOn) this.#error ??= refusalOf(error, this.#options.url) ?? error;
       })
       .finally(() => (this.#looking = undefined));
-    while (this.#looking !== undefined && !this.#connection.outage.isOn) await Promise.race([this.#looking, new Promise((resolve) => setTimeout(resolve, LOOK_MS))]);
+    while (this.#looking !== undefined && !this.#connection.outage.isOn) {
+      await Promise.race([this.#looking, sleep(LOOK_MS)]);
+    }
   }
 
   async #look(isDue: boolean): Promise<void> {
@@ -216,11 +220,6 @@ class QueueWorker {
     this.#isEnded = true;
     this.#connection.close();
   }
-}
-
-/** Whoever ends does not wait for a redis that may not answer. */
-async function briefly(work: Promise<unknown>): Promise<void> {
-  await Promise.race([work, new Promise((resolve) => setTimeout(resolve, 1_000).unref())]).catch(() => undefined);
 }
 
 /** Of all that want to go on, so many may at a time: campaigns share the machine. */

@@ -4,10 +4,13 @@
  */
 import { randomBytes } from "node:crypto";
 import { Worker, type Job as Delivered, type Queue } from "bullmq";
+import { sumBy } from "../../data/sum.ts";
 import { ExecutorError, type Executor } from "../jobs/executor.ts";
 import type { Job, Outcome } from "../jobs/job.ts";
 import { withoutResult } from "../jobs/outcome.ts";
-import { campaignsIn, identityOf, LOST, MOST_WORKERS_LOST, openQueue, outcomesName, planKey, removeCampaign, removeForgotten, TIMES, workersIn, type CampaignCard, type Delivery, type QueuedPlan, type WorkerCard } from "./queue-data.ts";
+import { briefly, campaignsIn, identityOf, LOST, MOST_WORKERS_LOST, openQueue, outcomesName, planKey, removeCampaign,
+  removeForgotten, TIMES, workersIn, type CampaignCard, type Delivery, type QueuedPlan,
+  type WorkerCard } from "./queue-data.ts";
 import { Connection } from "./redis.ts";
 import { addressOf, refusalOf } from "./refusal.ts";
 import { PREFIX, type Register } from "./register.ts";
@@ -140,7 +143,7 @@ class QueueExecutor implements Executor {
     this.#pending.clear();
     // Where redis is away, what is left there is forgotten in its time.
     const cleaning = this.#inbox.close(true).then(() => this.#queue.close()).then(() => removeCampaign(this.#connection.redis, this.#id));
-    if (!this.#connection.outage.isOn) await Promise.race([cleaning, new Promise((resolve) => setTimeout(resolve, 5_000).unref())]).catch(() => undefined);
+    if (!this.#connection.outage.isOn) await briefly(cleaning, 5_000);
     cleaning.catch(() => undefined);
     this.#connection.close();
   }
@@ -234,7 +237,7 @@ class QueueExecutor implements Executor {
     const { version, url } = this.#options;
     const fitting = cards.filter((card) => card.version === version);
     const others = cards.filter((card) => card.version !== version);
-    this.#slots = fitting.reduce((sum, { width }) => sum + width, 0);
+    this.#slots = sumBy(fitting, ({ width }) => width);
     const named = others.map((card) => `${card.name} with ${card.version}`).join(", ");
     if (fitting.length > 0) this.#tell(`${fitting.length === 1 ? "1 worker is" : `${fitting.length} workers are`} connected, with ${this.#slots} ${this.#slots === 1 ? "process" : "processes"}`);
     else if (others.length > 0) this.#tell(`no connected worker has this build of Splitbrain (${version}): ${named}`);

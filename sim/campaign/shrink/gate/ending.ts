@@ -2,13 +2,11 @@
  * When a candidate's run may end. A run that ends at the failure proves nothing about the fixed design, which may need
  * longer to answer, to recover or to converge. Only the original's quiet time is known to be enough for that.
  */
-import { ms } from "../../../kernel/time.ts";
+import { maxOf } from "../../../data/sum.ts";
 import { isJudgedAtEnd } from "../assumptions.ts";
-import { faultsOf, pick, scriptOf, startOf, timeOf, timeText, without } from "../data.ts";
+import { faultsOf, pick, roundUp, scriptOf, startOf, timeOf, timeText, without } from "../data.ts";
 import type { Fields, ScenarioData } from "../data.ts";
 import type { FoundRun } from "./gate.ts";
-
-const STEP_NS = ms(100);
 
 /** Lengthens a candidate that ends too early, up to the original's `duration`. */
 export function withQuietTime(candidate: ScenarioData, found: FoundRun): ScenarioData {
@@ -31,11 +29,11 @@ function withOriginalQuietTime(candidate: ScenarioData, found: FoundRun): Scenar
   const { original, scenario, observation } = found;
   const { duration, workload } = scenario.world;
 
-  const faultEndsNs = observation.faults.flat().map(({ fromNs, untilNs }) => untilNs ?? fromNs);
-  const afterFaultsNs = duration - latest(faultEndsNs);
+  const lastFaultEndNs = maxOf(observation.faults.flat(), ({ fromNs, untilNs }) => untilNs ?? fromNs, 0);
+  const afterFaultsNs = duration - lastFaultEndNs;
   // While all nodes pause, for days perhaps, the operations before that get no time.
   const pauseEndsNs = faultsOf(original).flatMap((fault) => (pausesAll(fault) ? latestEndOf(fault) : []));
-  const quietFromNs = latest([lastOperationNs(original, found), ...pauseEndsNs.filter((endNs) => endNs < duration)]);
+  const quietFromNs = Math.max(lastOperationNs(original, found), ...pauseEndsNs.filter((endNs) => endNs < duration));
   const afterOperationsNs = Math.max(duration - quietFromNs, workload.timeout);
   const neededNs = Math.max(
     lastOperationNs(candidate, found) + afterOperationsNs,
@@ -66,7 +64,7 @@ function lastOperationNs(data: ScenarioData, found: FoundRun): number {
   return Math.min(until, timeOf(data.workload?.["until"]) ?? durationOf(data, found));
 }
 
-const lastScriptedNs = (data: ScenarioData): number => latest((scriptOf(data) ?? []).map(startOf));
+const lastScriptedNs = (data: ScenarioData): number => maxOf(scriptOf(data) ?? [], startOf, 0);
 
 /** Infinity if only the run decides it. A fault without `for` counts from its start. */
 function latestEndOf(fault: Fields): number {
@@ -74,9 +72,5 @@ function latestEndOf(fault: Fields): number {
   const startNs = timeOf(fault["at"]) ?? timeOf(window?.[1]) ?? Infinity;
   return "for" in fault ? startNs + (timeOf(fault["for"]) ?? Infinity) : startNs;
 }
-
-const latest = (timesNs: readonly number[]): number => timesNs.reduce((a, b) => Math.max(a, b), 0);
-
-const roundUp = (timeNs: number): number => Math.ceil(timeNs / STEP_NS) * STEP_NS;
 
 const nextStep = (timeNs: number): number => roundUp(timeNs + 1);

@@ -8,6 +8,7 @@ import { commandsOf, nodesByPart } from "../../../scenario/random/item.ts";
 import { drawable } from "../../../scenario/random/kinds.ts";
 import type { Scene } from "../../../scenario/random/victims.ts";
 import { boundsClockError } from "../../../scenario/contract/assumptions.ts";
+import { numberedNames } from "../../shrink/data.ts";
 import type { RunContext } from "../context.ts";
 import { clientCount, type Fields, type SwarmData } from "../data.ts";
 import { featuresOfFault, featuresNeededBy } from "../../../scenario/contract/features.ts";
@@ -20,7 +21,7 @@ export function stageOf(
   span: Pick<Stage, "from" | "until" | "dice">,
   actions: readonly string[],
 ): Stage {
-  const clients = Array.from({ length: clientCount(data.workload) }, (_, index) => `c${index + 1}`);
+  const clients = numberedNames("c", clientCount(data.workload));
   const scene = sceneOf(context, data, clients, actions);
   const kinds = Object.keys(drawable).filter((kind) => mayUseKind(kind, context, scene));
   const events = scene.events.filter((event) => context.protocol.optionalEvents?.includes(event) !== true);

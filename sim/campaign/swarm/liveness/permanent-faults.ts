@@ -9,6 +9,7 @@
  * kind of fault, `stated` holds the user's own settings, and `dice` is the seeded random generator.
  */
 import type { Dice } from "../../../scenario/random/dice.ts";
+import { numberedNames } from "../../shrink/data.ts";
 import type { FaultWindow, RunContext } from "../context.ts";
 import { clientCount, isFields, time, type Fields, type SwarmData } from "../data.ts";
 import { sampleCommands } from "../faults/actions.ts";
@@ -65,7 +66,7 @@ export function permanentFaults(context: RunContext, data: SwarmData, window: Fa
   const spare = spareNodes(sufficiencies, order, dice);
   const down = spare.length;
   const nodes = [...spare, ...order.filter((node) => !spare.includes(node))];
-  const clients = Array.from({ length: clientCount(data.workload) }, (_, index) => `c${index + 1}`);
+  const clients = numberedNames("c", clientCount(data.workload));
 
   const mayBlockClients = clients.length > 0 && allows("clientFaults") && allows("block");
   const isBlocked = mayBlockClients && dice.chance(UNREACHABLE_SHARE);
