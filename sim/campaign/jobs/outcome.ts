@@ -68,6 +68,8 @@ export interface SeedContext extends Means {
 export interface RunSummary extends Omit<Outcome, "index" | "seed"> {
   /** The run's scenario, and the timers that it set and fired. */
   readonly watched?: Watched | undefined;
+  /** The invariants that were first violated at the run's last instant. */
+  readonly violatedAtEnd?: readonly string[] | undefined;
   /** Set if the protocol serves only after a long timer: the change that puts a run on that timescale. */
   readonly slowStart?: Partial<Generation> | undefined;
 }
@@ -126,6 +128,7 @@ export function runScenario(seed: SeedContext, scenario: Scenario, options: RunO
     ...figureFields(seed, run, finished),
     ...checkFields(seed, run, reviewed, result),
     ...(timers && { ...timers.reach(result), watched: timers.watched(hasReadClock(run)) }),
+    violatedAtEnd: result.violations.flatMap(({ invariant, atNs }) => (atNs < result.virtualTimeNs ? [] : invariant)),
     ...ofSubject,
     ...profiler?.finish(run, result),
     ...(isJudgedAsWritten && judgeWritten(plan.written!, scenario, result, verdict.failures)),

@@ -59,10 +59,10 @@ function unsafePart({ plan, protocols }: SeedContext, run: RunSummary): RunSumma
   const { invariants = [] } = generationOf(plan, protocols).protocol;
   const loadEndNs = run.watched?.scenario.world.workload.until ?? 0;
 
-  // An invariant may have other hooks too. `onEnd` is called after the load, and after the last event.
-  const isOfOnEnd = ({ name, event }: Failure): boolean => {
+  // An invariant may have other hooks too. `onEnd` is called after the load, at the run's last instant.
+  const isOfOnEnd = ({ name }: Failure): boolean => {
     const hasOnEnd = invariants.some((invariant) => invariant.name === name && invariant.onEnd !== undefined);
-    return hasOnEnd && run.virtualNs >= loadEndNs && event >= run.events - 1;
+    return hasOnEnd && run.virtualNs >= loadEndNs && run.violatedAtEnd?.includes(name) === true;
   };
   return withOnly(run, (failure) => !isLiveness(failure.name) && !isOfOnEnd(failure));
 }
