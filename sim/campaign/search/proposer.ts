@@ -19,7 +19,7 @@ export interface Turn {
 export interface Proposal {
   /** Undefined if the protocol rejects it. Then there is no run. */
   scenario(): PlannedScenario | undefined;
-  /** The same scenario with shorter deadlines. It runs first, because it is cheaper, but only its pass counts. */
+  /** The same scenario with shorter deadlines. It runs first, because it is cheaper. Missing those is no failure. */
   readonly quick?: PlannedScenario | undefined;
   /** A full run is one to report. Any other observes less, and may use snapshots of real programs. */
   readonly isFull?: boolean;

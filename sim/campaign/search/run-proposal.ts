@@ -9,6 +9,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { withDropped } from "../checks/plan.ts";
 import { branchOf, type Attempt } from "../jobs/branches.ts";
 import { FULL_RUN, leanOptions, NOTHING, runScenario, type RunSummary, type SeedContext } from "../jobs/outcome.ts";
+import { isSafetyCheck } from "../safety.ts";
 import { readData, writeData } from "../shrink/data.ts";
 import type { Proposal } from "./proposer.ts";
 
@@ -31,12 +32,22 @@ function withLimitsOf({ mostEvents = Infinity, dropped = [] }: Proposal, seed: S
 }
 
 function runForms(seed: SeedContext, proposal: Proposal): RunSummary | undefined {
-  if (proposal.quick !== undefined) {
-    const quickRun = runLean(seed, proposal.quick);
-    // A missed short deadline proves nothing. A run that did not end would not end with longer ones either.
-    if (quickRun.kind === "pass" || quickRun.kind === "endless") return quickRun;
-  }
+  const { quick } = proposal;
+  if (quick === undefined) return runWhole(seed, proposal);
 
+  // A run that did not end would not end with longer deadlines either.
+  const quickRun = runLean(seed, quick);
+  if (quickRun.kind === "pass" || quickRun.kind === "endless") return quickRun;
+
+  const wholeRun = runWhole(seed, proposal);
+  if (wholeRun?.kind === "fail") return wholeRun;
+
+  // A missed short deadline proves nothing, but a violation of safety counts in either form.
+  const failures = quickRun.failures.filter(({ name }) => isSafetyCheck(name, quick));
+  return failures.length === 0 ? wholeRun : withText({ ...quickRun, failures }, quick);
+}
+
+function runWhole(seed: SeedContext, proposal: Proposal): RunSummary | undefined {
   const scenario = proposal.scenario();
   if (scenario === undefined) return undefined;
 

@@ -20,6 +20,7 @@ import type { HuntReport } from "../hunt/tally.ts";
 import { NOTHING } from "../jobs/outcome.ts";
 import { runOwnScenario } from "../jobs/own-run.ts";
 import { huntingIn } from "../subject.ts";
+import { confirmUnderLoad } from "./confirm/overload.ts";
 import { withEnoughTime } from "./enough-time.ts";
 import { fold, withEffort, type SeedOutcome } from "./fold.ts";
 import type { HuntSetup } from "../jobs/job.ts";
@@ -40,7 +41,7 @@ function proposersOf(hunt: HuntSetup): readonly Proposer[] {
   return ofSubject === undefined ? [ranges, aimedWalks, plainWalks] : [ofSubject];
 }
 
-/** The seed's outcome. A failure in it still has to be confirmed. */
+/** The seed's outcome. A failure in it still has to be confirmed with the real timing. */
 export function searchSeed(seed: SeedContext): SeedOutcome {
   // Releases differ in their proposers, so the check of a journal repeats only the seed's own run.
   if (seed.job.recorded) return withEnoughTime(seed, runOwnScenario(seed));
@@ -68,7 +69,8 @@ function takeTurn(seed: SeedContext, proposals: Proposals, before: SeedOutcome):
     const proposal = next.value;
     const run = runProposal(seed, proposal);
 
-    if (proposal.countsAs !== undefined) outcome = fold(outcome, run, proposal.countsAs);
+    // A failure that an overload explains is discarded here, so that it does not end the search.
+    if (proposal.countsAs !== undefined) outcome = confirmUnderLoad(seed, fold(outcome, run, proposal.countsAs));
     if (outcome.kind === "fail") return outcome;
     next = proposals.next(run);
   }

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { prepared } from "../../../sim/app/load/exported.ts";
 import type { CampaignPlan } from "../../../sim/campaign/jobs/job.ts";
 import { NOTHING, type SeedContext } from "../../../sim/campaign/jobs/outcome.ts";
+import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
 import { confirmUnderLoad } from "../../../sim/campaign/search/confirm/overload.ts";
 import { fold } from "../../../sim/campaign/search/fold.ts";
 import { denseLoad } from "../../../sim/campaign/search/ranges/dense-load.ts";
@@ -113,4 +114,21 @@ test("a backlog excuses an invariant's `onEnd`, with a gap, and not its other ho
   expect([atEnd.first.kind, atEnd.confirmed.kind]).toEqual(["fail", "pass"]);
   expect(atEnd.confirmed.checkGaps).toEqual([{ name: "denseLoad", reason: "discarded", detail: "overload" }]);
   expect(withHooks({ onChange: violation, onEnd: () => undefined }).confirmed.kind).toBe("fail");
+});
+
+test("a job goes on to its walks after a dense run that shows only an overload", () => {
+  // Only the dense load has so many keys.
+  const onEnd = (_: unknown, view: any) =>
+    view.shown("n1").keys > 100 ? { message: "backlog", nodes: [] } : undefined;
+  const invariants = [{ name: "drained", summary: "", begin: () => ({}), onEnd }];
+  const inspect = ({ cells }: any) => ({ keys: Object.keys(cells).length });
+  const walks = { isAsynchronous: false };
+  const { plan, job, protocols } = runsOf({ ...gossip(false, Infinity), inspect, invariants } as AnyProtocol, {
+    walks,
+  });
+
+  const { kind, checkGaps, operations } = runJob(plan, job, { protocols });
+  expect(kind).toBe("pass");
+  expect(checkGaps).toContainEqual({ name: "denseLoad", reason: "discarded", detail: "overload" });
+  expect(operations!.walks).toBeGreaterThan(0);
 });

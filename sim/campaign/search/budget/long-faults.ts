@@ -17,7 +17,7 @@ export interface LongFaultBudget {
   readonly isEarly: boolean;
   /** What this job may spend on average. A run that costs four times as much is made by one job in four. */
   readonly steps: number;
-  /** The limit on one run: the budget of all the jobs so far. A larger run would take most of a short hunt. */
+  /** The limit on one run: the budget of the first jobs and all since. A larger run would take most of a short hunt. */
   readonly mostSteps: number;
   /** Whether this job skips a run of this cost, because the first jobs' runs are still over a third of all steps. */
   repaysAdvance(cost: number): boolean;
@@ -39,7 +39,9 @@ export function longFaultBudget(job: Job, ownSteps: number): LongFaultBudget {
     mostSteps: Math.min(MOST_STEPS, stepsSoFar),
     repaysAdvance(cost) {
       const spentEarly = ADVANCE.jobs * Math.min(cost, earlySteps);
-      return !isEarly && position * ownSteps < 2 * spentEarly;
+      // They are a third of all steps once the seeds' own runs have taken twice as many.
+      const spentOnOwnRuns = position * ownSteps;
+      return !isEarly && spentOnOwnRuns < 2 * spentEarly;
     },
   };
 }

@@ -1,6 +1,7 @@
 /**
- * Decides whether a violation counts. To reach bugs cheaply, a hunt shortens long durations and raises the load. A
- * correct protocol may fail under either, so the violation must survive two tests: `overload.ts` and `real-timing.ts`.
+ * Decides whether the violation that ended a seed's search counts. To reach bugs cheaply, a hunt shortens long durations,
+ * and a correct protocol may fail with those (`real-timing.ts`). The search has already discarded any failure that a heavy
+ * load explains (`overload.ts`).
  */
 import { withChecksOf } from "../../checks/account.ts";
 import { swarmScenario } from "../../swarm/plan.ts";
@@ -8,13 +9,11 @@ import type { SeedOutcome } from "../fold.ts";
 import type { SeedContext } from "../../jobs/outcome.ts";
 import { withText } from "../run-proposal.ts";
 import { searchSeed } from "../scheduler.ts";
-import { confirmUnderLoad } from "./overload.ts";
 import { followLead, leadIn } from "./real-timing.ts";
 import { REAL_TIMING } from "./slower-worlds.ts";
 
 /** The seed's final outcome. It has a failure only if that was confirmed. */
-export function confirm(seed: SeedContext, searched: SeedOutcome): SeedOutcome {
-  const outcome = confirmUnderLoad(seed, searched);
+export function confirm(seed: SeedContext, outcome: SeedOutcome): SeedOutcome {
   const lead = leadIn(seed, outcome);
   if (lead === undefined) return outcome;
 
@@ -22,7 +21,7 @@ export function confirm(seed: SeedContext, searched: SeedOutcome): SeedOutcome {
   // and checks depend on them.
   const { plan, job, protocols } = seed;
   const realSeed = { ...seed, plan: { ...plan, swarm: { ...plan.swarm!, hasRealTiming: true } } };
-  const repeated = confirmUnderLoad(realSeed, searchSeed(realSeed));
+  const repeated = searchSeed(realSeed);
   const real = withChecksOf(repeated, REAL_TIMING, repeated);
 
   if (real.kind === "fail") {

@@ -1,4 +1,7 @@
-/** Two ranges that check `progress` under a lasting fault, which the protocol claims to tolerate. */
+/**
+ * Two ranges that check `progress` under a lasting fault, which the protocol claims to tolerate. The generator
+ * builds such a run if `additional` names it (`../../swarm/liveness/runs.ts`).
+ */
 import { brokenLinksClaim } from "../../../protocol/variants/claims.ts";
 import { featuresOf } from "../../../scenario/contract/features.ts";
 import { ifAllowed, regenerated } from "../../long-faults/scenarios.ts";
@@ -13,7 +16,7 @@ function allows({ plan, protocols }: HuntSetup, additional: AdditionalRun): bool
   return plan.swarm !== undefined && livenessRunOf({ ...generationOf(plan, protocols), additional }, 0) !== undefined;
 }
 
-/** A scenario that lacks the feature would test nothing new. */
+/** `feature` is the lasting fault, as `featuresOf` names it. A scenario without it would test nothing new. */
 function* proposeIfHas(feature: string, proposal: Proposal, additional: AdditionalRun): Proposals {
   if (proposal.quick === undefined || !featuresOf(proposal.quick.generated!.data).has(feature)) return;
   yield { ...proposal, isFull: true, countsAs: { name: additional, cause: { additional }, needsCheck: "progress" } };
@@ -49,7 +52,8 @@ export const sustainedLoad: Range = {
 
   *propose({ seed }) {
     const proposal = generatedWith(seed, { additional: "sustainedLoad" });
-    // A rate that the user or the protocol chose was not meant to be kept up for so long.
+    // The generator sets `think` only if it chooses the rate. One that the user or the protocol chose was not meant to
+    // be kept up for so long.
     if (proposal.quick?.generated!.data.workload?.["think"] === undefined) return;
     yield* proposeIfHas("permanentOutage", proposal, "sustainedLoad");
   },

@@ -1,7 +1,7 @@
 /**
  * Two ranges for timers that are longer than the usual faults. A lease of 60 s never expires in a partition of 2 s, so
- * the code behind it would go untested. Both apply to written scenarios too. `ownRun.watched` has the scenario of the
- * seed's own run, and the timers that it set and fired.
+ * the code behind it would go untested. Reports count both as `longFaults`, and both apply to written scenarios
+ * too. `ownRun.watched` has the scenario of the seed's own run, and the timers that it set and fired.
  */
 import type { ProtocolTimer } from "../../../explain/remarks/checks.ts";
 import { planChecks } from "../../checks/plan.ts";

@@ -35,6 +35,7 @@ const HEADROOM = 4;
 /** In timescales: when the first command comes, and for how long the node's messages are lost. */
 const COMMAND = { at: 4, lossLength: 0.2 };
 
+/** `prefers` picks values of the generator's settings: a short run, whose clients retry at the leader until it recovers. */
 const RUN = {
   kind: "usual",
   tolerated: false,
