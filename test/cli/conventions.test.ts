@@ -121,7 +121,7 @@ test.each([
 
 test("describe lists the rules that a variant can replace", async () => {
   const { stdout } = await splitbrain(["describe", "raft", "rules"], { cwd: emptyFolder() });
-  expect(stdout).toMatch(/isUpToDate +\(log, lastIndex, lastTerm\)/);
+  expect(stdout).toMatch(/isUpToDate +\(log, lastIndex, lastTerm, state\)/);
 });
 
 test("a hunt's failure has the command that keeps it", async () => {
