@@ -82,7 +82,7 @@ function chooseCalls(candidates: ReadonlySet<Call>, findings: Findings, focus: F
     const isBoot = call.hook === "onStart" && !isRestart(call);
     const isCommon = [...kept].filter(({ name }) => name === call.name).length >= MOST_ALIKE;
     if (isBoot || isCommon || isShownByRound(call, findings)) continue;
-    if (line(call).isIdle && !sendsToCentral(call, findings, focus)) continue;
+    if (line(call).isIdle && !sendsToShown(call, findings, focus, kept)) continue;
     if (rowsFor([...kept, call]) <= Math.max(mostRows, rowsFor(kept))) kept.add(call);
   }
   return [...candidates].filter((call) => kept.has(call));
@@ -94,9 +94,13 @@ function isShownByRound({ writes }: Call, { stall, turns }: Findings): boolean {
   return stall !== undefined && writes.every(({ field }) => changingFields.includes(field));
 }
 
-/** A call that only responds says little, unless its message decided the check. A row names the timer that sent one. */
-function sendsToCentral(call: Call, { slice }: Findings, { central }: Focus): boolean {
-  return call.hook === "onMessage" && [...central].some((receiver) => slice.originOf(receiver)?.call === call);
+/**
+ * A call that only responds says little, unless its message decided the check, or changed the state in a call that has a
+ * row. A row names the timer that sent one.
+ */
+function sendsToShown(call: Call, { slice }: Findings, { central }: Focus, shown: ReadonlySet<Call>): boolean {
+  const receivers = [...central, ...[...shown].filter(({ writes }) => writes.length > 0)];
+  return call.hook === "onMessage" && receivers.some((receiver) => slice.originOf(receiver)?.call === call);
 }
 
 /**
