@@ -51,7 +51,11 @@ function startMonitor(): Monitor {
   const session = newSession();
   session.connect();
   const cells = new Int32Array(new SharedArrayBuffer(8));
-  new (builtin("worker_threads").Worker)(THREAD, { eval: true, workerData: cells, execArgv: [], env: {} }).unref();
+  const { Worker } = builtin("worker_threads");
+  const thread = new Worker(THREAD, { eval: true, workerData: cells, execArgv: [], env: {} });
+  thread.unref();
+  // The thread fails if the working folder is deleted while it starts. The next call then starts another.
+  thread.on("error", () => (monitor = undefined));
   return { cells, session, mainGlobal: builtin("vm").runInThisContext("globalThis") };
 }
 
