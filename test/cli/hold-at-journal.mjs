@@ -3,7 +3,7 @@ import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 
 const { journal, pattern, marker } = JSON.parse(process.env["SPLITBRAIN_TEST_HOLD"] ?? "");
-const { writeSync } = fs;
+const { writeFileSync } = fs;
 const POLL_MS = 5;
 let wasHeld = false;
 
@@ -14,9 +14,8 @@ function holdIfDue() {
   while (fs.existsSync(marker)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MS);
 }
 
-fs.writeSync = (/** @type {unknown[]} */ ...args) => {
-  const written = Reflect.apply(writeSync, fs, args);
+fs.writeFileSync = (/** @type {unknown[]} */ ...args) => {
+  Reflect.apply(writeFileSync, fs, args);
   holdIfDue();
-  return written;
 };
 syncBuiltinESMExports();
