@@ -9,10 +9,13 @@ import { withPartsOutside, type SystemCtx } from "./parts.ts";
 /**
  * TypeScript infers no type argument once some are given, so `Shown` is often unknown. An invariant that is written in
  * place then sees the fields of `State`, and any others that `inspect` may add. One that has its own type keeps it.
+ * A `State` without known fields has nothing to add.
  */
-type InvariantOf<State, Shown> = unknown extends Shown
-  ? WrittenInvariant<Readonly<State> & { readonly [derived: string]: any }> | Pick<Invariant, "name" | "summary">
-  : WrittenInvariant<Shown>;
+type InvariantOf<State, Shown> = [unknown, keyof State] extends [Shown, never]
+  ? WrittenInvariant<Shown>
+  : unknown extends Shown
+    ? WrittenInvariant<Readonly<State> & { readonly [derived: string]: any }> | Pick<Invariant, "name" | "summary">
+    : WrittenInvariant<Shown>;
 
 /** Declares a protocol: it returns what it is given, with its types checked. */
 export function defineProtocol<
