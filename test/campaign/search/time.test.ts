@@ -61,7 +61,10 @@ describe("the manual's lease", { timeout: 120_000 }, () => {
   test("has no long faults with --no-long-faults, and no walks with --no-walks", async () => {
     const bounded = assuming('clockError: "200ms"');
     expect((await hunt(bounded, "--runs", "8", "--no-long-faults", "--no-walks")).searches).toBeUndefined();
-    expect((await hunt(bounded, "--runs", "8", "--no-walks")).operations!.walks).toBeUndefined();
+
+    const { operations, untested } = await hunt(bounded, "--runs", "8", "--no-walks");
+    expect(operations!.walks).toBeUndefined();
+    expect(untested!.map(({ detail }) => detail)).toContain("walks, because you turned them off");
   });
 
   test("a misspelt bound is refused", async () => {

@@ -59,6 +59,7 @@ export const aimedWalks: Proposer = {
   },
 
   omissions({ plan }, tried) {
+    if (plan.skipsWalks) return [{ title: "walks", reason: "you turned them off" }];
     if (!isWanted(plan)) return [];
 
     const setting = conflictingSetting(plan);
