@@ -9,7 +9,7 @@ import { ROW_ROOM } from "../../../explain/steps/rows.ts";
 import { isRestart, type Call } from "../handlers/calls.ts";
 import type { StoryWording } from "../handlers/words.ts";
 import { endingRow, faultRows, pendingTimerLines, stallRow } from "./faults.ts";
-import { focusOf, type Findings, type Focus } from "./focus.ts";
+import { focusOf, isDivergence, type Findings, type Focus } from "./focus.ts";
 import { inputLines } from "./inputs.ts";
 import { nearestFirst } from "./search.ts";
 import { lineOf, type CallLine } from "./words.ts";
@@ -96,11 +96,15 @@ function isShownByRound({ writes }: Call, { stall, turns }: Findings): boolean {
 
 /**
  * A call that only responds says little, unless its message decided the check, or changed the state in a call that has a
- * row. A row names the timer that sent one.
+ * row. A timer that only sends matters only to a divergence, which comes from what replicas exchange.
  */
-function sendsToShown(call: Call, { slice }: Findings, { central }: Focus, shown: ReadonlySet<Call>): boolean {
-  const receivers = [...central, ...[...shown].filter(({ writes }) => writes.length > 0)];
-  return call.hook === "onMessage" && receivers.some((receiver) => slice.originOf(receiver)?.call === call);
+function sendsToShown(call: Call, { failure, slice }: Findings, { central }: Focus, shown: ReadonlySet<Call>): boolean {
+  const isSentTo = (receiver: Call): boolean => slice.originOf(receiver)?.call === call;
+  const reachesCentral = [...central].some(isSentTo);
+  if (call.hook === "onTimer") return reachesCentral && isDivergence(failure);
+
+  const reachesChange = [...shown].some((receiver) => receiver.writes.length > 0 && isSentTo(receiver));
+  return call.hook === "onMessage" && (reachesCentral || reachesChange);
 }
 
 /**
