@@ -46,9 +46,21 @@ export function sectionText(section: Section, { paint, columns }: Style, rows = 
   ].join("\n");
 }
 
-/** Adds the entries in the order of their importance, and skips those that no longer fit. */
+/** Leaves out an entry's first details until it fits. A step's last details are its effects, so those remain. */
+function abridged(entry: readonly Row[], columns: number, height: number): readonly Row[] {
+  const firstDetail = entry.findLastIndex((row) => row.slice(0, -1).some(Boolean)) + 1;
+  const head = entry.slice(0, firstDetail);
+
+  let rows = entry;
+  for (let start = firstDetail + 1; start <= entry.length && fitRows(rows, columns).length > height; start++) {
+    rows = [...head, belowRow(entry[0]!, "…"), ...entry.slice(start)];
+  }
+  return rows;
+}
+
+/** Adds the entries by importance, each in at most half of `height`, and skips those that no longer fit. */
 function shortenedText(section: Section, style: Style, height: number): string {
-  const entries = entriesOf(section);
+  const entries = [...entriesOf(section)];
   const { ranking = [...entries.keys()] } = section;
 
   const textWith = (positions: readonly number[]): string => {
@@ -65,6 +77,7 @@ function shortenedText(section: Section, style: Style, height: number): string {
   const kept: number[] = [];
   // An entry takes at least one line.
   for (const position of ranking.slice(0, Math.max(0, height))) {
+    entries[position] = abridged(entries[position]!, style.columns, height / 2);
     if (heightOf(textWith([...kept, position])) <= height) kept.push(position);
   }
   return textWith(kept);

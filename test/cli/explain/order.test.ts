@@ -81,3 +81,23 @@ test("a short section stays whole, and the long ones share the remaining lines",
     "ranked\n     …\n  5  ranked\n     …\n  9  ranked\n  2 of 50 entries are shown; --verbose prints all.",
   ]);
 });
+
+test("a step that is longer than its section keeps its heading and its last details", () => {
+  const details = Array.from({ length: 30 }, (_, index) => ["", `detail ${index + 1}`]);
+  const entries = [[["1.", "earlier"]], [["2.", "suspect"], ...details]];
+  const section = { heading: "Steps", columns: ["Step", "Text"], rows: entries.flat(), entries, ranking: [1, 0] };
+  const style = { paint: paintFor(false, {}, false), columns: 80, program: "splitbrain" };
+
+  const [text] = sectionTexts([section], style, 10);
+
+  expect(text!.split("\n").map((line) => line.trim())).toEqual([
+    "Steps",
+    "1.  earlier",
+    "2.  suspect",
+    "…",
+    "detail 28",
+    "detail 29",
+    "detail 30",
+    "2 of 2 entries are shown; --verbose prints all.",
+  ]);
+});
