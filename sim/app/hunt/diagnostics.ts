@@ -39,7 +39,7 @@ export function passNotices(result: Concluded, isBundled: boolean): string[] {
 
   return [
     notTestedText(propertyGaps(result, isBundled), "`notTested`") ?? [],
-    untried.length === 0 ? [] : `Never tried in ${countOf(runs, "run")}: ${untried.join(", ")}.`,
+    untried.length === 0 ? [] : `Not tested in ${countOf(runs, "run")}: ${untried.join(", ")}.`,
     skipped.length === 0 ? [] : `Skipped: ${skipped.join("; ")}.`,
   ].flat();
 }
