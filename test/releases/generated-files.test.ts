@@ -75,7 +75,7 @@ const READERS: [RegExp, string[]][] = [
   [/\.(hunt|sweep)\.jsonl$/, ["merge FILE --json"]],
   [/\.trace$/, ["export FILE --to link"]],
   [/\.yaml$/, ["run FILE --json --no-trace"]],
-  [/\.(html|json|csv|svg|md)$/, []],
+  [/\.(html|json|csv|svg|md|gitignore)$/, []],
 ];
 
 describe("files of the previous release", { ...slow, timeout: 900_000 }, () => {

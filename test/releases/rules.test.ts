@@ -39,6 +39,9 @@ function stepsSince(changelog: string, version: string): string {
   return sections.flatMap((section) => section.match(/^\|.*/gm) ?? []).join("\n");
 }
 
+/** An optional last parameter breaks neither a variant's rule nor its call of the original. */
+const withoutOptional = (signature: string): string => signature.replace(/, \w+\?: \w+\)/, ")");
+
 function differencesWithoutStep(before: Rules, now: Rules, steps: string): string[] {
   return Object.entries(before).flatMap(([protocol, earlier]) => {
     const today = now[protocol] ?? {};
@@ -46,15 +49,16 @@ function differencesWithoutStep(before: Rules, now: Rules, steps: string): strin
     return unannounced.flatMap((rule) => {
       if (earlier[rule] === undefined) return `${protocol}: ${rule} is new`;
       if (today[rule] === undefined) return `${protocol}: ${rule} has gone`;
-      const lost = earlier[rule].find((signature) => !today[rule]!.includes(signature));
+      const accepted = [...today[rule], ...today[rule].map(withoutOptional)];
+      const lost = earlier[rule].find((signature) => !accepted.includes(signature));
       return lost === undefined ? [] : `${protocol}: ${rule} had ${lost}`;
     });
   });
 }
 
 test("a rule that is new, gone or changed needs a row under Upgrading in a newer entry", () => {
-  const before = { raft: { same: ["(A)"], gone: ["(A)"], changed: ["(A)"], announced: ["(A)"] } };
-  const now = { raft: { same: ["(A)"], added: ["(A)"], changed: ["(A, B)"] } };
+  const before = { raft: { same: ["(A)"], gone: ["(A)"], changed: ["(A)"], announced: ["(A)"], wider: ["(A)"] } };
+  const now = { raft: { same: ["(A)"], added: ["(A)"], changed: ["(A, B)"], wider: ["(A, b?: B)"] } };
   const changelog = `# Changelog
 ## 0.2.0
 ### Upgrading
