@@ -16,6 +16,7 @@ import { isNightly, slow } from "../cases.ts";
 import { emptyFolder, plainEnvironment } from "../cli/cli.ts";
 import { runHere } from "../cli/here.ts";
 import { read, ROOT } from "../house/source.ts";
+import { isCorrected } from "./differences.ts";
 import { comparedBuilds, earlierBuilds, versionOf } from "./previous.ts";
 
 interface Described {
@@ -139,7 +140,7 @@ function protocolsOf(build: string): string[] {
 describe.each(earlierBuilds().map((release) => ({ release, version: versionOf(release) })))(
   "what $version wrote",
   { ...slow, timeout: 900_000 },
-  ({ release }) => {
+  ({ release, version }) => {
     const { now } = comparedBuilds();
 
     test.each(protocolsOf(release))("for %s opens and resumes", async (protocol) => {
@@ -159,6 +160,10 @@ describe.each(earlierBuilds().map((release) => ({ release, version: versionOf(re
 
       for (const line of campaignsOf(protocol)) {
         const { code, stderr } = await command(now, cwd, `${line} --resume`);
+        // Runs of two different protocols must not be mixed, so a corrected protocol's journal is only read.
+        const hasOtherDigest = code === 2 && stderr.includes("had the digest");
+        if (hasOtherDigest && isCorrected(`journals of ${protocol} from ${version}`, "another digest")) continue;
+
         expect.soft(VERDICTS, `${line}: ${stderr}`).toContain(code);
         expect.soft(stderr, line).toContain("resuming after");
         expect.soft(stderr, line).not.toContain("so it stays");
