@@ -171,6 +171,15 @@ test.each([
   expect(outcomeOf("invariants", result)).toBe(verdict);
 });
 
+test("a cluster of over 2,000 nodes is not copied, so `onEnd` is skipped while a node is down", () => {
+  const onEnd = () => ({ message: "it is wrong", nodes: ["n1"] });
+  const protocol = store(() => false, { invariants: [{ name: "nodes are right", summary: "", onEnd }] });
+  const settings = { duration: "3s", workload: { rate: "5/s" }, faults: [{ at: "2s", crash: "n3" }] };
+
+  expect(outcomeOf("invariants", runOf(protocol, { ...settings, nodes: 3 }))).toBe("fail");
+  expect(outcomeOf("nodes are right", runOf(protocol, { ...settings, nodes: 2001 }))).toBe("skipped");
+});
+
 test("a property saves the healing and the retries in its failure's file", async () => {
   const out = folderWith({});
   const protocol = deadFrom(0.5);

@@ -21,11 +21,14 @@ const LEAST_STEPS = 200_000;
 const STEPS_PER_EVENT = 10;
 /** Before a check fails, the copy gets this many steps more. They cover ten minutes of a small cluster's heartbeats. */
 const STEPS_BEFORE_FAILURE = 1_000_000;
+/** A continuation holds up to three worlds at once, and 10,000 nodes of gossip fill the default heap with one. */
+const MOST_COPIED_NODES = 2_000;
 
 /** The state of a program cannot be copied, and a run that was cut short has no end to continue from. */
-export function canCopy({ scenario: { protocol }, options, ending }: Run): boolean {
+export function canCopy({ scenario: { protocol }, options, ending, world }: Run): boolean {
   const isPlain = !isAsyncNode(protocol) && commandOf(protocol) === undefined;
-  return isPlain && options.host === undefined && !ending.isCutShort;
+  const fitsInMemory = world.nodes.length <= MOST_COPIED_NODES;
+  return isPlain && fitsInMemory && options.host === undefined && !ending.isCutShort;
 }
 
 /** Work that calls handlers. At each `yield` it returns to the run's driver, and gets the steps of its next slice. */
