@@ -58,6 +58,11 @@ export function canWriteCache(prefix: string): boolean {
   }
 }
 
+/** Node.js 20.19 and 20.20 have the same tag for V8, and still crash on each other's bytecode. */
+function nodeBuild(): number {
+  return crc32(`${process.version} ${process.execPath} ${statSync(process.execPath).size}`);
+}
+
 export class CodeCache {
   /** V8 accepts bytecode only from its own version, with the same flags. */
   readonly #engine = cachedDataVersionTag();
@@ -66,9 +71,9 @@ export class CodeCache {
   readonly #scripts = new Map<string, Script>();
   #isOutdated = false;
 
-  /** The file's name is `prefix`, followed by a number for the engine. */
+  /** The file's name is `prefix`, followed by numbers for the engine and for the build of Node.js. */
   constructor(prefix: string) {
-    this.#path = `${prefix}-${this.#engine}`;
+    this.#path = `${prefix}-${this.#engine}-${nodeBuild()}`;
     this.#chunks = readChunks(this.#path);
   }
 
