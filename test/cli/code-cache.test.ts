@@ -2,6 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { appendFileSync, cpSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { runInThisContext, Script } from "node:vm";
 import { expect, test } from "vitest";
 import { scriptOf, type ChunkFunction } from "../../sim/cli/loading/script-form.ts";
@@ -49,10 +50,21 @@ test("a run is the same without the cache, with a valid one, and with a damaged 
 test("a file that has changed is not taken from the cache", () => {
   const { folder, run, cacheFile } = installation();
   run();
-  expect(cacheFile()).toMatch(/run-\d+$/);
+  expect(cacheFile()).toMatch(/run-\d+-\d+$/);
 
   appendFileSync(join(folder, ".dist/main.js"), 'process.stderr.write("patched");');
   expect(run().stderr).toBe("patched");
+});
+
+test("another release of Node.js gets its own cache, even if V8's tag is the same", () => {
+  const { folder, cacheFolder, run } = installation();
+  const first = run();
+
+  const program = join(folder, ".dist/cli.js");
+  const otherRelease = 'Object.defineProperty(process, "version", { value: "v20.99.0" });';
+  writeFileSync(join(folder, ".dist/other.js"), `${otherRelease} await import("${pathToFileURL(program)}");`);
+  expect(run("other.js")).toMatchObject({ status: 0, stdout: first.stdout });
+  expect(readdirSync(cacheFolder)).toHaveLength(2);
 });
 
 test("a cache that cannot be written is no error", () => {
