@@ -29,7 +29,7 @@ test("a hunt keeps limits on the alerts, and drops what the scenario expects of 
   expect(parse(document.text).expect).toEqual({ "alerts.missed": "== 0" });
 });
 
-test("a missed outage shrinks to one fault, with the same traffic and enough time for the alert", async () => {
+test("a missed outage shrinks to one fault, with the same traffic and enough time for the alert", slow, async () => {
   const scenario = scenarioOf(`${WATCHED}expect: { alerts.missed: "== 0" }
 faults:
   - { at: 1s, for: 3s, crash: n1 }

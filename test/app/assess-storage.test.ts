@@ -8,6 +8,7 @@ import { storageOfScenario } from "../../sim/app/assess/source.node.ts";
 import { scenarioText } from "../../sim/campaign/assess/plan.ts";
 import { assess, protocols, run } from "../../sim/index.ts";
 import { load } from "../../sim/scenario/load.ts";
+import { slow } from "../cases.ts";
 import { folderWith } from "../cli/hunting.ts";
 import { compose, strimzi } from "../protocols/presets/configurations.ts";
 import { loadPreset } from "../protocols/presets/support.ts";
@@ -103,7 +104,7 @@ test.each([
   ["emptyDir", ["stop", "crash", "rolling-restart"]],
   ["memory", ["stop", "crash", "power-cut", "rolling-restart"]],
   ["tmpfs", ["stop", "restart", "crash", "power-cut", "rolling-restart"]],
-])("the faults that erase %s", (volume, kinds) => {
+])("the faults that erase %s", slow, (volume, kinds) => {
   const { rows } = planOf("redis-sentinel", `disk: { volume: ${volume} }`);
   const erasing = rows.filter(({ mode }) => mode.faults(1e9).some(({ lose }) => lose === "disk"));
   expect(erasing.map(({ mode }) => mode.kind).filter((kind) => !/^(lost-disk|follower)/.test(kind))).toEqual(kinds);

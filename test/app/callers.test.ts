@@ -8,12 +8,13 @@ import { assertProperty, defineInvariant, InputError, run } from "../../sim/inde
 import { Run } from "../../sim/run/run.ts";
 import { answerTask } from "../../viz/worker/experiment.ts";
 import { doTask } from "../../viz/worker/tasks.ts";
+import { slow } from "../cases.ts";
 import { splitbrain } from "../cli/cli.ts";
 import { folderWith, huntJson } from "../cli/hunting.ts";
 
 const ask = (task: object) => (doTask({ task, modules: [] } as never) as any).done;
 
-test("every caller reports a fix that fails", async () => {
+test("every caller reports a fix that fails", slow, async () => {
   const source = JSON.stringify({
     version: 1,
     protocol: "raft",
@@ -59,7 +60,7 @@ test("the editor refuses what a run refuses", () => {
   expect(ask({ type: "read", scenario: { name: "s", source } }).mistakes).toHaveLength(1);
 });
 
-test("assertProperty names a field that an invariant never found", async () => {
+test("assertProperty names a field that an invariant never found", slow, async () => {
   const invariants = [defineInvariant("terms", (node: any) => node.log.every((entry: any) => entry.epoch >= 1))];
   await expect(assertProperty("raft", { invariants, search: "basic", runs: 2, out: folderWith({}) })).rejects.toThrow(
     "epoch",
@@ -156,7 +157,7 @@ test("of a run that was cut off, every caller counts a violated invariant, and n
   await expect(assertProperty("raft", { ...options, invariants })).rejects.toThrow(/^“mine” was violated/);
 });
 
-test("every caller fails the scenario that assertProperty shrinks, even under fake timers", async () => {
+test("every caller fails the scenario that assertProperty shrinks, even under fake timers", slow, async () => {
   const out = folderWith({});
   const options = { out, search: "basic" as const, runs: 1, nodes: [3], expect: { "messages.sent": "== 0" } };
   vi.useFakeTimers();

@@ -6,6 +6,7 @@ import { readHistoryFile } from "../../sim/cli/check/read.ts";
 import { historyChunks, wholeText } from "../../sim/input/decode.ts";
 import { readText } from "../../sim/app/load/text-file.node.ts";
 import { InputError } from "../../sim/scenario/reading/diagnostics.ts";
+import { slow } from "../cases.ts";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";
 
 function fileOf(content: string | Uint8Array, name = "file.txt"): string {
@@ -98,7 +99,7 @@ it.each([
   expect(message.split("\n")[2]).toBe(`   | ${" ".repeat(columns + 1)}${"^".padEnd(columns, "~")}`);
 });
 
-it("a scenario and its table of latencies are read as PowerShell and Excel save them", async () => {
+it("a scenario and its table of latencies are read as PowerShell and Excel save them", slow, async () => {
   const cwd = emptyFolder();
   writeFileSync(
     join(cwd, "a.yaml"),

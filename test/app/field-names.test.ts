@@ -7,6 +7,7 @@ import { stateOf } from "../../sim/reference/declared-types.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { namesField } from "../../sim/scenario/protocol/state-type.ts";
 import { applyChange, type Shown } from "../../sim/trace/change.ts";
+import { slow } from "../cases.ts";
 import { ordinaryScenario, sharedTrace, testedProtocols } from "../registry.ts";
 
 /** The names that the protocol's state type lacks. `state-types.test.ts` compares that with what invariants see. */
@@ -22,7 +23,7 @@ function callsOf(protocolName: string) {
   return { protocol: scenario.protocol, calls: calls.filter(({ isClient }) => !isClient) };
 }
 
-test.each(testedProtocols)("rows name a field of %s as an invariant reads it, if it can", (name) => {
+test.each(testedProtocols)("rows name a field of %s as an invariant reads it, if it can", slow, (name) => {
   const { protocol, calls } = callsOf(name);
   const namesInRows = new Set<string>();
   const secondNames = new Set<string>();

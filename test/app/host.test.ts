@@ -11,6 +11,7 @@ import { loadSource } from "../../sim/app/load/load-scenario.node.ts";
 import { serialExecutor } from "../../sim/campaign/jobs/executor.ts";
 import { run } from "../../sim/index.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
+import { slow } from "../cases.ts";
 import { folderWith } from "../cli/hunting.ts";
 
 function inMemory() {
@@ -61,7 +62,7 @@ const text = JSON.stringify({
   expect: { linearizable: true },
 });
 
-test("hunt, shrink and explain use only the files and the workers that they are given", async () => {
+test("hunt, shrink and explain use only the files and the workers that they are given", slow, async () => {
   const { stored, jobs, host } = inMemory();
   const folder = join(folderWith({}), "out");
   const settings = { ...options, ...limits, host, folder, out: folder } as never;

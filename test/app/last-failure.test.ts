@@ -3,6 +3,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { assertProperty, defineInvariant, defineProtocol, type Value } from "../../sim/index.ts";
+import { slow } from "../cases.ts";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";
 
 beforeEach(() => {
@@ -75,25 +76,25 @@ test("a failure that is not fixed is reported again, and keeps its original", as
 const limitedTo = (most: number) =>
   storeWith(true, { invariants: [defineInvariant<State>("few writes", ({ writes }) => writes <= most)] });
 
-test("a fix for only the shrunk run fails in the original, which is shrunk anew", async () => {
+test("a fix for only the shrunk run fails in the original, which is shrunk anew", slow, async () => {
   const { attempt } = await failedOnce(limitedTo(0));
   const { message } = await attempt(limitedTo(1));
   expect(message).toMatch(new RegExp(`${STILL_FAILS}.* shrunk to 0 faults and 2 operations`));
 });
 
-test("after a fix, one line says so, and the search has all its runs", async () => {
+test("after a fix, one line says so, and the search has all its runs", slow, async () => {
   const { attempt, file } = await failedOnce();
   const { runs, notes } = await attempt(storeWith(true), { runs: 5 });
   expect(runs).toBe(5);
   expect(notes).toEqual([expect.stringContaining(`(${file}) no longer fails`)]);
 });
 
-test("an invariant that was added since judges it", async () => {
+test("an invariant that was added since judges it", slow, async () => {
   const { attempt } = await failedOnce();
   expect((await attempt(limitedTo(0))).message).toMatch(new RegExp(`^“few writes” was violated[^]*${STILL_FAILS}`));
 });
 
-test("a withdrawn guarantee no longer judges it, and a new one does", async () => {
+test("a withdrawn guarantee no longer judges it, and a new one does", slow, async () => {
   const { attempt } = await failedOnce(storeWith(false, { promises: { sequential: true } }));
   const { notes } = await attempt(storeWith(false, { promises: {} }), { runs: 1 });
   expect(notes).toEqual([expect.stringContaining("no longer fails")]);
@@ -103,7 +104,7 @@ test("a withdrawn guarantee no longer judges it, and a new one does", async () =
   expect(message).toMatch(new RegExp(`^“linearizable” was violated[^]*${STILL_FAILS}`));
 });
 
-test("it is skipped if the protocol now assumes that its fault never happens", async () => {
+test("it is skipped if the protocol now assumes that its fault never happens", slow, async () => {
   const { attempt } = await failedOnce();
   const swarm = { nodes: [1], without: ["retries", "duplicate", "crash", "powerLoss"] };
   const { runs, notes } = await attempt(storeWith(false, { swarm }), { runs: 5 });
@@ -111,7 +112,7 @@ test("it is skipped if the protocol now assumes that its fault never happens", a
   expect(notes).toEqual([expect.stringContaining("was skipped")]);
 });
 
-test("a seed, other options, the variable and a deleted file each lead to a new search", async () => {
+test("a seed, other options, the variable and a deleted file each lead to a new search", slow, async () => {
   const { attempt, file } = await failedOnce();
   const notesWith = async (options: object) => (await attempt(storeWith(true), { runs: 1, ...options })).notes;
   expect(await notesWith({})).toHaveLength(1);
@@ -126,7 +127,7 @@ test("a seed, other options, the variable and a deleted file each lead to a new 
   expect(await notesWith({})).toEqual([]);
 });
 
-test("a hunt of a protocol reports its last failure as no run, until it is fixed", async () => {
+test("a hunt of a protocol reports its last failure as no run, until it is fixed", slow, async () => {
   const cwd = emptyFolder();
   const huntWith = async (onRestart: string, ...flags: string[]) => {
     const module = `export default {

@@ -109,7 +109,7 @@ it("a field that no run had makes a hunt and a sweep unknown", slow, async () =>
   expect((await json("sweep", "sub/s.yaml", "--runs=1")).verdict).toBe("unknown");
 });
 
-it("the failure files of a hunt and of explore fail again, and a trace can be explained", async () => {
+it("the failure files of a hunt and of explore fail again, and a trace can be explained", slow, async () => {
   const { cwd, json } = project(NO_LEADER);
   const { failures } = await json("hunt", "raft", "--set", "invariants=./sub/mine.ts", "--runs=1");
   const { files } = await json("explore", "sub/s.yaml");

@@ -8,7 +8,7 @@ import { assertProperty, defineInvariant, defineSystem, keyValueStore, raftWith,
 import type { AnyProtocol, Invariant } from "../../sim/protocol.ts";
 import { isUsersCheck } from "../../sim/protocol/invariants/check-record.ts";
 import type { Scenario } from "../../sim/scenario/scenario.ts";
-import { isNightly } from "../cases.ts";
+import { isNightly, slow } from "../cases.ts";
 import { splitbrain } from "../cli/cli.ts";
 import { folderWith } from "../cli/hunting.ts";
 import { testedProtocols } from "../registry.ts";
@@ -101,7 +101,7 @@ const combinations = Object.entries(FORMS).flatMap(([form, write]) =>
   ),
 );
 
-test.each(combinations)("$caller reports a wrong role in the $form form, $origin", async (one) => {
+test.each(combinations)("$caller reports a wrong role in the $form form, $origin", slow, async (one) => {
   printed();
   const part = one.origin === "part" ? "store/" : "";
   expect(await CALLERS[one.caller]!(one.sourcesFor("primary"))).toContain(
@@ -188,7 +188,7 @@ const PAIRS: Record<string, [Omit<Invariant, "name">, Omit<Invariant, "name">, s
   "a loop over indexes": [ending((nodes) => [...nodes]), ending(Object.keys), "it read no field"],
 };
 
-test("each slip is reported with the values that it read, and no correct form is", () => {
+test("each slip is reported with the values that it read, and no correct form is", slow, () => {
   printed();
   const invariants = Object.entries(PAIRS).flatMap(([name, [right, slip]]) => [
     { ...right, name: `right: ${name}` },

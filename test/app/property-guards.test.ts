@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { assertProperty } from "../../sim/index.ts";
+import { slow } from "../cases.ts";
 import { root, splitbrain } from "../cli/cli.ts";
 import { folderWith } from "../cli/hunting.ts";
 
@@ -36,7 +37,7 @@ async function rejectionOf(onRejoined: string) {
   return { out, message: message as string, seed: Number(seed), file: file! };
 }
 
-test("a stopped virtual clock ends the property, and the saved scenario stops it again", async () => {
+test("a stopped virtual clock ends the property, and the saved scenario stops it again", slow, async () => {
   const { out, message, seed, file } = await rejectionOf('ctx.setTimer("flush", 0);');
   expect(message).toMatch(/1 of \d+ runs? had no verdict \(seed \d+: still running .*timer flush/);
   expect(readFileSync(file, "utf8")).toContain(`seed: ${seed}\n`);

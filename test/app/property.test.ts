@@ -11,6 +11,7 @@ import {
 } from "../../sim/index.ts";
 import { SuspectRules, withSuspectRules } from "../../sim/observe/warnings/suspect-rules.ts";
 import { readTraceFile } from "../../sim/trace/file.node.ts";
+import { slow } from "../cases.ts";
 import { splitbrain } from "../cli/cli.ts";
 import { folderWith } from "../cli/hunting.ts";
 
@@ -25,7 +26,7 @@ const moduleOf = (body: string, options = "{}"): string =>
   `import { defineInvariant } from "splitbrain";
 export default [defineInvariant("mine", (node) => ${body}, ${options})];`;
 
-test("a false property is shrunk to its one operation, and its files replay it", async () => {
+test("a false property is shrunk to its one operation, and its files replay it", slow, async () => {
   const out = folderWith({ "mine.ts": moduleOf("(node.values.k1 ?? 0) >= 0") });
   const invariants = [defineInvariant("mine", (node) => (node.values.k1 ?? 0) >= 0)];
   const { message } = await assertProperty("crdt-pn-counter", { invariants, out, search: "basic" }).catch(
@@ -110,24 +111,28 @@ test("an added rule gets a warning only if nothing calls it", () => {
   expect(run(scenario(calling)).warnings).toBeUndefined();
 });
 
-test("a hunt of a bundled scenario takes a variant from the current folder, and names both mistakes", async () => {
-  const cwd = folderWith({
-    // Without the option, each command would also try this check on 3,000 damaged states.
-    "mine.ts": moduleOf("node.log.every((entry) => entry.trem !== 0)", "{ mayNeverFail: true }"),
-    "variant.ts":
-      'import { protocols } from "splitbrain";\nexport default { ...protocols.raft, rules: { ...protocols.raft.rules, isUptoDate: () => true }, onStart: (state, ctx) => protocols.raft.onStart(state, ctx) };',
-  });
-  const settings = ["raft/figure-8", "--set=protocol=./variant.ts", "--set=invariants=./mine.ts"];
-  await json(cwd, "run", ...settings, "--no-trace");
-  for (const words of [
-    ["run", ".splitbrain/raft-figure-8-seed1.yaml"],
-    ["hunt", ...settings, "--runs=2"],
-  ]) {
-    const warnings = String((await json(cwd, ...words)).warnings);
-    expect(warnings).toContain("`isUptoDate` was never called");
-    expect(warnings).toContain("trem");
-  }
-});
+test(
+  "a hunt of a bundled scenario takes a variant from the current folder, and names both mistakes",
+  slow,
+  async () => {
+    const cwd = folderWith({
+      // Without the option, each command would also try this check on 3,000 damaged states.
+      "mine.ts": moduleOf("node.log.every((entry) => entry.trem !== 0)", "{ mayNeverFail: true }"),
+      "variant.ts":
+        'import { protocols } from "splitbrain";\nexport default { ...protocols.raft, rules: { ...protocols.raft.rules, isUptoDate: () => true }, onStart: (state, ctx) => protocols.raft.onStart(state, ctx) };',
+    });
+    const settings = ["raft/figure-8", "--set=protocol=./variant.ts", "--set=invariants=./mine.ts"];
+    await json(cwd, "run", ...settings, "--no-trace");
+    for (const words of [
+      ["run", ".splitbrain/raft-figure-8-seed1.yaml"],
+      ["hunt", ...settings, "--runs=2"],
+    ]) {
+      const warnings = String((await json(cwd, ...words)).warnings);
+      expect(warnings).toContain("`isUptoDate` was never called");
+      expect(warnings).toContain("trem");
+    }
+  },
+);
 
 test("`expect` adds to the guarantees in the basic search too, and `off` removes one", async () => {
   const checksWith = async (expect: object) => {

@@ -4,6 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { packagePath } from "../../sim/platform/package.node.ts";
+import { slow } from "../cases.ts";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";
 import { folderWith } from "../cli/hunting.ts";
 
@@ -48,7 +49,7 @@ const flag = (isSet: boolean) => `import { defineInvariant, defineProtocol } fro
 test.each([
   ["copy", flag(true)],
   ["spread", 'import flag from "./flag.mjs"; export default { ...flag, boot: () => ({ isSet: true }) };'],
-])("the failure of a %s that keeps its protocol's name does not name the original", { timeout: 60_000 }, (_, bug) => {
+])("the failure of a %s that keeps its protocol's name does not name the original", slow, (_, bug) => {
   const cwd = folderWith({
     "flag.mjs": flag(false),
     "bug.mjs": bug,

@@ -6,6 +6,7 @@ import type { Step } from "../../sim/explain/steps/index.ts";
 import { explanationLines } from "../../sim/explain/steps/text.ts";
 import { defineInvariant, defineSystem, ms } from "../../sim/index.ts";
 import type { AnyProtocol, Invariant } from "../../sim/protocol.ts";
+import { slow } from "../cases.ts";
 import { run } from "../runs.ts";
 
 /** With a fixed latency, leaving out a call moves no other. */
@@ -106,7 +107,7 @@ const systemOf = (part: AnyProtocol): AnyProtocol =>
 
 const ELECTIONS = ["n3 Ask", "n1 Vote", "n3 Ask", "n2 Vote"];
 
-test.each(Object.entries(FORMS))("%s has both elections as its steps, from every origin", (_, invariant) => {
+test.each(Object.entries(FORMS))("%s has both elections as its steps, from every origin", slow, (_, invariant) => {
   const own = { ...election, invariants: [invariant] };
   const origins = [
     [runOf(own), "role"],

@@ -36,7 +36,7 @@ test.each([
   ["double-charge", "ledger ends with the values of orders", "ledger.add"],
   ["expired-order", "charged orders are paid", "db.write"],
   ...slowCases(["retry-storm", undefined, undefined]),
-])("%s fails with its story, and its fixed design passes with every check", async (name, invariant, lastCall) => {
+])("%s fails with its story, and its fixed design passes with every check", slow, async (name, invariant, lastCall) => {
   const broken = await resultOf(name);
   expect([broken.verdict, broken.violations[0]?.invariant]).toEqual(["fail", invariant]);
   expect(broken.question.answer).not.toContain("In this run,");
@@ -48,7 +48,7 @@ test.each([
   expect([fixed.verdict, fixed.notAsked ?? []]).toEqual(["pass", []]);
 });
 
-test("an event overtakes the outbox's sweeper, and the story has the request that crashed", async () => {
+test("an event overtakes the outbox's sweeper, and the story has the request that crashed", slow, async () => {
   const { violations, changeStory } = await resultOf("overtaken-outbox");
   expect(violations[0].message).toContain("event 2 came after 0");
   expect(changeStory.steps).toContainEqual(expect.objectContaining({ type: "crashed", handler: "api.change" }));
@@ -78,24 +78,28 @@ test.each(EXAMPLES)("the fixed design of %s passes 500 hunt runs", { ...slow, ti
   expect(JSON.parse(stdout)).toMatchObject({ verdict: "pass", runs: 500 });
 });
 
-test("a hunt lengthens runs that are too short for follows, and a forgotten yield* is reported at its line", async () => {
-  const cwd = await created("lagging-replica");
-  const short = ["lagging-replica-fixed.yaml", "--set", "duration=5s"];
-  const ran = await splitbrain(["run", ...short, "--no-trace"], { cwd });
-  expect(ran.stdout.replace(/\s+/g, " ")).toMatch(/search receives every change Skipped.*UNKNOWN/);
-  const { stdout } = await splitbrain(["hunt", ...short, "--runs", "1", "--workers", "1", "--json"], { cwd });
-  expect(JSON.parse(stdout)).toMatchObject({ verdict: "pass" });
-  expect(stdout).not.toContain("search receives every change");
+test(
+  "a hunt lengthens runs that are too short for follows, and a forgotten yield* is reported at its line",
+  slow,
+  async () => {
+    const cwd = await created("lagging-replica");
+    const short = ["lagging-replica-fixed.yaml", "--set", "duration=5s"];
+    const ran = await splitbrain(["run", ...short, "--no-trace"], { cwd });
+    expect(ran.stdout.replace(/\s+/g, " ")).toMatch(/search receives every change Skipped.*UNKNOWN/);
+    const { stdout } = await splitbrain(["hunt", ...short, "--runs", "1", "--workers", "1", "--json"], { cwd });
+    expect(JSON.parse(stdout)).toMatchObject({ verdict: "pass" });
+    expect(stdout).not.toContain("search receives every change");
 
-  const path = join(cwd, "lagging-replica.ts");
-  const source = readFileSync(path, "utf8").replace("yield* search.write", "search.write");
-  writeFileSync(path, source);
-  const line = source.split("\n").findIndex((text) => text.includes("search.write")) + 1;
-  const { code, stderr } = await splitbrain(["run", "lagging-replica.yaml", "--no-trace"], { cwd });
-  expect([code, stderr]).toEqual([2, expect.stringMatching(`lagging-replica.ts:${line}:\\d+: .indexer.db. calls`)]);
-});
+    const path = join(cwd, "lagging-replica.ts");
+    const source = readFileSync(path, "utf8").replace("yield* search.write", "search.write");
+    writeFileSync(path, source);
+    const line = source.split("\n").findIndex((text) => text.includes("search.write")) + 1;
+    const { code, stderr } = await splitbrain(["run", "lagging-replica.yaml", "--no-trace"], { cwd });
+    expect([code, stderr]).toEqual([2, expect.stringMatching(`lagging-replica.ts:${line}:\\d+: .indexer.db. calls`)]);
+  },
+);
 
-test("the library runs every bundled architecture by its name, with the command line's digest", async () => {
+test("the library runs every bundled architecture by its name, with the command line's digest", slow, async () => {
   const names = designsIn(designFiles).map(({ name }) => name);
   expect(names).toHaveLength(Object.keys(designFiles).filter((file) => file.endsWith(".yml")).length);
   // Such short runs warn that they test nothing.

@@ -15,7 +15,7 @@ async function hunt(name: string, isFixed: boolean, ...flags: string[]) {
   return { cwd, ...JSON.parse((await splitbrain(["hunt", `${name}.yaml`, "--json", ...flags], { cwd })).stdout) };
 }
 
-test("a hunt pauses a handler between two calls, and shrinking keeps the design's options", async () => {
+test("a hunt pauses a handler between two calls, and shrinking keeps the design's options", slow, async () => {
   const { cwd, failures } = await hunt(
     "gap",
     false,
@@ -32,7 +32,7 @@ test("a hunt pauses a handler between two calls, and shrinking keeps the design'
   });
 });
 
-test("aimed faults that outlast the workload leave a correct design its pass", async () => {
+test("aimed faults that outlast the workload leave a correct design its pass", slow, async () => {
   const cwd = emptyFolder();
   const services = "{ api: { *go(_, { sleep }) { for (let n = 0; n < 6; n++) yield* sleep(1e6); } } }";
   const module = `import { defineArchitecture } from "splitbrain";

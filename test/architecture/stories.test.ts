@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { attempter, shrink } from "../../sim/campaign/shrink/shrink.ts";
 import { changeStepLine } from "../../sim/explain/changes.ts";
 import { defineArchitecture, ms, run } from "../../sim/library.ts";
+import { slow } from "../cases.ts";
 
 const eventually = {
   "no order is free"({ db }: any, check: any) {
@@ -73,7 +74,7 @@ test("no write is named if two concurrent ones stored the value", () => {
   expect(readIn(linesOf(["at: 1s, giveAway: k", "at: 1s, giveAway: k", "at: 3s, buy: k"]))).toMatch(/returns 0$/);
 });
 
-test("a stale read is attributed to the write of its value, and of equal writes only the last is named", () => {
+test("a stale read is attributed to the write of its value, and of equal writes only the last is named", slow, () => {
   const lagging = "options: { db: { readFrom: backups, applyLag: 500ms } }";
   const readAfter = (second: string) =>
     readIn(linesOf(["at: 2s, giveAway: k", `at: 4s, ${second}: k`, "at: 4.3s, buy: k"], "primary-backup-kv", lagging));

@@ -57,7 +57,7 @@ describe("every drawn scenario", () => {
     );
   });
 
-  it("is one that its protocol stands: Raft is linearizable, and registers converge", () => {
+  it("is one that its protocol stands: Raft is linearizable, and registers converge", slow, () => {
     fc.assert(fc.property(scenarios("raft"), (scenario) => run(scenario).verdict === "pass"), {
       numRuns: sampled(3, 120), seed: dated(11),
     });
@@ -153,7 +153,9 @@ describe("a failing one", () => {
   }
 
   const mutants = ["quorum-off-by-one", ...slowCases("no-up-to-date-check")];
-  it.each(mutants)("%s shrinks to at most two faults and three clients, within 1,000 runs, and prints as a file that fails the same way", { timeout: 120_000 }, (mutant) => {
+  it.each(mutants)("%s shrinks to at most two faults and three clients, within 1,000 runs, " +
+    "and prints as a file that fails the same way",
+    slow, (mutant) => {
     const { scenario, path, runs, seed } = smallCounterexample(mutant);
     expect(runs).toBeLessThan(1_000);
     expect(scenario.faults?.length ?? 0).toBeLessThanOrEqual(2);

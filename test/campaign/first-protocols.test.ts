@@ -4,7 +4,7 @@ import { DEFAULT_RUNS } from "../../sim/app/property/options.ts";
 import { assertProperty, withMutant, type AnyProtocol } from "../../sim/index.ts";
 import election from "./first-protocols/election.ts";
 import register from "./first-protocols/register.ts";
-import { isNightly, sampled } from "../cases.ts";
+import { isNightly, sampled, slow } from "../cases.ts";
 import { emptyFolder } from "../cli/cli.ts";
 
 /** The written test makes the default number of runs. */
@@ -20,7 +20,7 @@ const IN_CI = ["vote-forgotten", "value-forgotten"];
 describe("the test that `new protocol` writes", () => {
   it.each(mistakes.filter(([, mistake]) => isNightly || IN_CI.includes(mistake)))(
     "finds in the %s: %s",
-    { timeout: 120_000 },
+    slow,
     async (name, mistake) => {
       await expect(check(withMutant(protocols[name] as AnyProtocol, mistake), numRuns)).rejects.toThrow(
         "splitbrain view",

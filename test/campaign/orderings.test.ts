@@ -26,7 +26,7 @@ const LEASES = "options: { reads: lease }\n";
 const NIGHTLY_MS = 600_000;
 
 describe("hunts for bugs that need a particular order", () => {
-  it("find a late reply that counts for a later round", () => {
+  it("find a late reply that counts for a later round", slow, () => {
     expect(firstFailure(lateReply(true), "phased", 400)).toBe("linearizable");
   });
 

@@ -4,11 +4,12 @@ import { expect, it } from "vitest";
 import { askingForPromises } from "../../sim/campaign/checks/asking.ts";
 import { commonScenario } from "../../sim/campaign/jobs/scenario.ts";
 import { run, scenarios } from "../../sim/index.ts";
+import { slow } from "../cases.ts";
 import { planOf, registry } from "./shrink-support.ts";
 
 const kinds = (faults: readonly object[] = []): string[] => faults.flatMap((fault) => Object.keys(fault));
 
-it("ABD is linearizable in them, though its clients crash too", () => {
+it("ABD is linearizable in them, though its clients crash too", slow, () => {
   const drawn = scenarios("abd", { duration: "1s..2s", expect: { linearizable: true } });
   const struck = new Set<string>();
   fc.assert(
@@ -23,7 +24,7 @@ it("ABD is linearizable in them, though its clients crash too", () => {
   expect([...struck]).toContainEqual(expect.stringMatching(/^c\d/));
 });
 
-it("commands and upgrades are drawn where they are named", () => {
+it("commands and upgrades are drawn where they are named", slow, () => {
   const sample = (protocol: string, faults: string[]): Set<string> =>
     new Set(
       fc

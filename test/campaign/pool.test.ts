@@ -37,7 +37,7 @@ async function outcomeOf(read: string, options: Partial<PoolOptions> = {}): Prom
 }
 
 describe("the pool of workers", () => {
-  it("has the outcomes that this thread has, whatever worker runs which job", async () => {
+  it("has the outcomes that this thread has, whatever worker runs which job", slow, async () => {
     const executor = open(raft, { workers: 2 });
     const jobs = [0, 1, 2, 3, 4].map((index) => ({ index, seed: 10 + index }));
     const outcomes = await Promise.all(jobs.map((job) => executor.run(job)));

@@ -12,7 +12,7 @@ import { checkRedis } from "../../sim/campaign/workers/check-redis.ts";
 import { addressOf } from "../../sim/campaign/workers/refusal.ts";
 import { PREFIX, Register } from "../../sim/campaign/workers/register.ts";
 import { passed } from "./outcomes.ts";
-import { freePort, redisTest, slowWay, type TestRedis, slowRedisTest } from "./redis.ts";
+import { freePort, redisTest, slowRedisTest, slowWay, type TestRedis } from "./redis.ts";
 
 const plan: CampaignPlan = { text: "version: 1\n", file: "a.yaml", overrides: [], mostEvents: 1000 };
 
@@ -86,7 +86,7 @@ describe("a campaign's queue", () => {
     expect([outcome?.kind, outcome?.index, outcome?.seed, outcome?.message, begun]).toEqual(["died", 5, 6, "3 workers were lost while executing this run", 3]);
   });
 
-  redisTest("ends with the reason where no worker can do a run", async (redis) => {
+  slowRedisTest("ends with the reason where no worker can do a run", async (redis) => {
     const { executor, id } = await open(redis);
     const client = redis.client();
     const worker = new Worker<Job>(id, () => Promise.reject(new Error("no such file")), { connection: client, prefix: PREFIX, drainDelay: 1 });
@@ -94,7 +94,7 @@ describe("a campaign's queue", () => {
     await expect(executor.run({ index: 0, seed: 1 })).rejects.toThrow("no worker could execute the run with seed 1: no such file");
   });
 
-  redisTest("says who is there to do the work, once each time that it changes", async (redis) => {
+  slowRedisTest("says who is there to do the work, once each time that it changes", async (redis) => {
     const { said } = await open(redis);
     const workers = workersIn(redis.client());
     const saidSoon = async (text: string): Promise<void> => expect.poll(() => said.at(-1)).toBe(text);
@@ -111,7 +111,7 @@ describe("a campaign's queue", () => {
     expect(await executor.run({ index: 0, seed: 1 })).toBeUndefined();
   });
 
-  redisTest("puts its jobs in again where redis was started anew and knows nothing of them", async (redis) => {
+  slowRedisTest("puts its jobs in again where redis was started anew and knows nothing of them", async (redis) => {
     const { executor, said, id } = await open(redis);
     const running = Promise.all([0, 1, 2].map((index) => executor.run({ index, seed: index + 1 })));
     await expect.poll(() => openQueue(redis.client(), id).getWaitingCount()).toBe(3);
@@ -130,7 +130,7 @@ describe("a campaign's queue", () => {
     await ending;
   });
 
-  redisTest("does not wait for ever for a redis that has fallen silent", async (redis) => {
+  slowRedisTest("does not wait for ever for a redis that has fallen silent", async (redis) => {
     const { executor } = await open(redis, { patienceMs: 4_000 });
     const running = executor.run({ index: 0, seed: 1 });
     const ending = expect(running).rejects.toThrow(`the Redis server at ${redis.url} has been unreachable for 4s`);
@@ -160,7 +160,7 @@ redisTest("a worker ends at once, too, where the redis is full", async (redis) =
   await expect(working).rejects.toThrow(`the Redis server at ${redis.url} is out of memory`);
 });
 
-redisTest("a worker whose processes cannot start ends, and leaves the run to others", async (redis) => {
+slowRedisTest("a worker whose processes cannot start ends, and leaves the run to others", async (redis) => {
   const { executor, id } = await open(redis);
   const running = executor.run({ index: 0, seed: 1 });
   const broken = { url: redis.url, version: "0.1.0", worker: "/nowhere/worker.js", workers: 1, patienceMs: 60_000 };

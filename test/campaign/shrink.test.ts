@@ -80,7 +80,7 @@ describe("shrinking", () => {
     expect(result.text).not.toContain("random");
   });
 
-  it("shrinks a failure that depends on slow messages, and not on faults", async () => {
+  it("shrinks a failure that depends on slow messages, and not on faults", slow, async () => {
     // A new-old inversion takes one write and two reads.
     const workload = { clients: 4, rate: "400/s", keys: { count: 1 }, operations: { read: 70, write: 30 } };
     const scenario = { version: 1, protocol: "abd", options: { mutant: "reads-store-nothing" }, nodes: 3, duration: "1s", network: { latency: "mix(70% 1ms 30% 20ms..60ms)" }, workload, expect: { linearizable: true } };
@@ -116,7 +116,7 @@ describe("shrinking", () => {
     }
   });
 
-  it("comes to the same twice, however long an attempt takes to come back", async () => {
+  it("comes to the same twice, however long an attempt takes to come back", slow, async () => {
     const found = failing(storm("double-vote"), 3);
     const once = await shrunk(found.source, found.target, 60);
     const later = await shrink(found.source, { attempt: (text) => Promise.resolve().then(() => attempt(text)), protocols: registry, target: found.target, mostAttempts: 60, stated: GENERATED });

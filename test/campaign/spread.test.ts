@@ -130,7 +130,7 @@ describe("a protocol without a declaration", () => {
 
   it.each(isNightly ? declared.filter((name) => name !== "viewstamped") : ["quorum-store-siblings", "counter"])(
     "%s passes with its declaration stripped",
-    { timeout: 600_000 },
+    { ...slow, timeout: 600_000 },
     (name) => expect(hunt({ ...protocols[name], swarm: undefined }, sampled(6, 60), safely[name])).toEqual([]),
   );
 

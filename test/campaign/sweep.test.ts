@@ -12,6 +12,7 @@ import { sweep, type SweepPlan } from "../../sim/campaign/sweep/sweep.ts";
 import { tableOf } from "../../sim/campaign/sweep/table.ts";
 import { verdictOfRuns } from "../../sim/campaign/tally/tally.ts";
 import { Stream } from "../../sim/kernel/stream.ts";
+import { slow } from "../cases.ts";
 import { PuppetExecutor } from "./outcomes.ts";
 
 const axes = [
@@ -159,7 +160,7 @@ describe("a sweep of Raft", () => {
     measure: ["election.time"],
   };
 
-  it("has the election times that single runs have, cell by cell and seed by seed", async () => {
+  it("has the election times that single runs have, cell by cell and seed by seed", slow, async () => {
     const { cells } = await sweep(serialExecutor(campaign, { protocols }), plan, toEnd);
     const alone = plan.cells.map(({ overrides }) => Array.from({ length: plan.repeat }, (_, at) => runJob(campaign, { index: 0, seed: 1 + at, overrides }, { protocols: { ...protocols } }).metrics["election.timeNs"]));
     expect(cells.map(({ samples }) => samples.of("election.timeNs"))).toEqual(alone);

@@ -6,6 +6,7 @@ import { processCpuMs } from "../../sim/platform/clock.ts";
 import { defineProtocol } from "../../sim/protocol.ts";
 import { driveNow, type Driving } from "../../sim/run/drive.ts";
 import { loadFor } from "../../sim/scenario/load.ts";
+import { slow } from "../cases.ts";
 import { withLongerLimits } from "../time-limits.ts";
 
 const wait = (ms: number): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
@@ -38,13 +39,13 @@ function runTicks(ticks: number, onTick: () => void, driving: Driving): boolean 
 test.each([
   ["computes", () => compute(Infinity)],
   ["blocks", () => wait(Infinity)],
-])("a handler that %s without end is stopped and named", (_, onTick) => {
+])("a handler that %s without end is stopped and named", slow, (_, onTick) => {
   const run = () => runTicks(1, onTick, { guard: watchdog(200) });
   expect(run).toThrow(/^a handler did not return within 0\.2s: n1's onTimer\.tick, /);
   expect(Date.now()).toBeGreaterThan(0);
 });
 
-test("a call that gets a fifth of a core may take longer than the limit", () =>
+test("a call that gets a fifth of a core may take longer than the limit", slow, () =>
   withLongerLimits((scale) => {
     const starved = (): void => {
       for (let round = 0; round < 30 * scale; round += 1) {
@@ -53,7 +54,8 @@ test("a call that gets a fifth of a core may take longer than the limit", () =>
       }
     };
     expect(runTicks(1, starved, { guard: watchdog(800 * scale) })).toBe(true);
-  }));
+  }),
+);
 
 test("the limit applies to each call, however many one slice has", () =>
   withLongerLimits((scale) => {
@@ -63,9 +65,10 @@ test("the limit applies to each call, however many one slice has", () =>
     expect(() => guard(slice)).toThrow(StoppedRunError);
   }));
 
-test("a run is too slow only by the CPU time that it uses", () =>
+test("a run is too slow only by the CPU time that it uses", slow, () =>
   withLongerLimits((scale) => {
     const driving = { patienceMs: 200 * scale };
     expect(runTicks(10, () => wait(50 * scale), driving)).toBe(true);
     expect(() => runTicks(10, () => compute(50 * scale), driving)).toThrow("the run is too slow");
-  }));
+  }),
+);

@@ -16,7 +16,7 @@ import { asIfNew } from "../../sim/check/transactions/began.ts";
 import { bruteForce, registerRules } from "./brute.ts";
 import { registerHistory } from "./histories.ts";
 import { historyOf, objects, rulesOf, type Told, unambiguous } from "./objects.ts";
-import { sampled } from "../cases.ts";
+import { sampled, slow } from "../cases.ts";
 
 const isAnswered = (operations: readonly Operation[]): boolean => operations.some(({ outcome }) => outcome !== "info");
 
@@ -269,6 +269,7 @@ describe("a history of which nobody knows what it began with", () => {
   // What was put in is taken to have come from there, unless it was seen before.
   test.each(["queue", "stack", "priority-queue"])(
     "%s: 300 histories that began with something else than was put in",
+    slow,
     (model) => {
       const plain = unambiguous[model]!;
       const lists = [[], [-2], [-2, -1], [-1, -2], [-2, -2], [-1, -1], [-2, -2, -1], [-2, -1, -2], [-1, -2, -2]].filter(

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { beginReading, formats, HistoryError, readHistory } from "../../sim/check/index.ts";
-import { cases, sampled } from "../cases.ts";
+import { cases, sampled, slow } from "../cases.ts";
 import { dbcopEvent, dbcopHistory, dbcopTransaction } from "./binary.ts";
 
 /** Beginnings, ends and slips of every format, to be repeated and mixed. */
@@ -89,7 +89,7 @@ describe("a text of any kind is a history or is refused with a sentence", () => 
     "\n",
     '{"process":0,"type":"invke"}\n',
     "12345678901234567890 ",
-  ])("%j, 200,000 characters of it", (piece) => {
+  ])("%j, 200,000 characters of it", slow, (piece) => {
     const many = piece.repeat(200_000 / piece.length);
     const [edn, json] = ["{:process 0, :type :invoke, :f :read}\n", '{"process":0,"type":"invoke","f":"read"}\n'];
     expect(

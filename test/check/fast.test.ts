@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { check, models, type Operation } from "../../sim/check/index.ts";
 import { historyOf, objects } from "./objects.ts";
-import { dated, sampled } from "../cases.ts";
+import { dated, sampled, slow } from "../cases.ts";
 
 const template: Operation = { index: 0, process: 0, client: "c1", f: "", key: "", input: null, output: null, outcome: "ok", invoked: 0, returned: 1, invokedAt: 0, returnedAt: 0, invokeEvent: -1, returnEvent: -1 };
 
@@ -39,7 +39,9 @@ for (const [name, adds, removes, nextOut] of [
   ["priority-queue", "insert", "deleteMin", (there: number[]) => there.shift()!],
 ] as const) {
   for (const depth of [4, VALUES]) {
-    test(`${name}: thousands of operations with ${depth} values there at a time are decided without a search, right and wrong`, () => {
+    test(`${name}: thousands of operations with ${depth} values there at a time ` +
+      "are decided without a search, right and wrong",
+      slow, () => {
       const operations = long(adds, removes, depth, nextOut);
       expect(check(operations, { model: name })).toMatchObject({ verdict: "pass", explored: 0, algorithm: "decrease and conquer (Lee–Mathur)" });
       const outs = operations.filter(({ f }) => f === removes);

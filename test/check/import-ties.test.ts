@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { readHistory } from "../../sim/check/index.ts";
 import { judge } from "../../sim/input/judgement.ts";
-import { cases } from "../cases.ts";
+import { cases, slow } from "../cases.ts";
 
 type TimedOperation = readonly [f: "read" | "write", value: number | null, from: number, until: number];
 type Client = readonly TimedOperation[];
@@ -86,7 +86,7 @@ describe.each(Object.entries(FORMATS))("in %s", (_, line) => {
     expect(verdictsOf(writer, [...reader, ["read", null, 15, 16]])).toEqual(["fail"]);
   });
 
-  test("no order of the files changes a verdict, and a correct register never fails", () => {
+  test("no order of the files changes a verdict, and a correct register never fails", slow, () => {
     const step = fc.record({ client: fc.nat(2), isWrite: fc.boolean(), wait: fc.nat(1), lasts: fc.nat(1) });
     const property = fc.property(fc.array(step, { minLength: 2, maxLength: 8 }), fc.boolean(), (steps, isStale) => {
       const clients: TimedOperation[][] = [[["read", null, 1, 2]], [], []];

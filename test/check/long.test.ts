@@ -24,7 +24,7 @@ describe(`${MANY} operations`, () => {
     expect(minimise(operations, modelOf("kv"), (some) => ({ fails: some.length === 0, explored: 0 })).operations).toEqual([]);
   });
 
-  test("that see the least value of a priority queue", () => {
+  test("that see the least value of a priority queue", slow, () => {
     expect(check(inTurn([["insert", 1], ...times(() => [["peek", null, 1]])]), { model: "priority-queue" }).verdict).toBe("pass");
   });
 

@@ -3,7 +3,7 @@ import { check } from "../../sim/check/index.ts";
 import type { Operation } from "../../sim/check/history.ts";
 import { operationsFrom, type Placed } from "./histories.ts";
 import { generator, simulate, type Simulation } from "./simulated.ts";
-import { sampled } from "../cases.ts";
+import { sampled, slow } from "../cases.ts";
 
 /** Few enough for a second or two; what is right needs about one configuration an operation. */
 const BUDGET = 50_000;
@@ -28,7 +28,7 @@ describe("hundreds of operations pending on one key", () => {
       expect(simulate(simulation).filter(({ outcome }) => outcome === "info").length).toBeGreaterThan(200);
     });
 
-    test(`${name}: a read that goes back to a value of ten reads before fails`, () => {
+    test(`${name}: a read that goes back to a value of ten reads before fails`, slow, () => {
       for (const seed of seeds) {
         const { operations, culprit } = stale(simulate({ ...simulation, seed }), seed);
         const { verdict, failure, detail } = check(operations, { budget: BUDGET });
@@ -88,14 +88,14 @@ describe("600 writes and comparisons that never return, beside 500 operations th
     expect(check(operationsFrom([...open, ...late]))).toMatchObject({ verdict: "pass" });
   });
 
-  test("fail, with a stale read injected", () => {
+  test("fail, with a stale read injected", slow, () => {
     const bad = returned.map((deed, position) => (position === 303 ? { ...deed, output: 4 } : deed));
     const verdict = check(operationsFrom([...open, ...bad]));
     expect(verdict).toMatchObject({ verdict: "fail", explored: 0 });
     expect(verdict.detail).toMatch(/^read of x by c1 returned 4 at 1\.207s, after c3's cas from 4 to 5 had completed at \d+ms, and no later write restored 4$/);
   });
 
-  test("fail, with a comparison that finds something else where nothing can have displaced the value", () => {
+  test("fail, with a comparison that finds something else where nothing can have displaced the value", slow, () => {
     const bad: Placed = { client: "c1", f: "cas", input: [299, 9], output: null, outcome: "mismatch", from: 1500, to: 1501 };
     const read: Placed = { client: "c1", f: "read", input: null, output: 299, outcome: "ok", from: 1502, to: 1503 };
     const verdict = check(operationsFrom([...open, ...returned, bad, read]));

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { check, modelOf } from "../../sim/check/index.ts";
 import { NOTHING, sourcesOf } from "../../sim/check/order/sources.ts";
-import { sampled } from "../cases.ts";
+import { sampled, slow } from "../cases.ts";
 import { operationsFrom, type Placed } from "./histories.ts";
 import { firstWrong } from "./pairs.ts";
 import { replicated } from "./replicated.ts";
@@ -19,7 +19,7 @@ for (const isCausal of [false, true]) {
 
 const many = { seed: 3, operations: 5000, clients: 6, keys: 50, cas: 0.05, open: 0.02, wrong: 0, width: 1 };
 
-test("what replicas keep by construction, 5,000 operations have", () => {
+test("what replicas keep by construction, 5,000 operations have", slow, () => {
   const judge = (kind: "fifo" | "causal", level: string): string => check(replicated({ ...many, kind }), { consistency: level }).verdict;
   expect(judge("causal", "pram")).toBe("pass");
   expect(judge("causal", "causalMemory")).toBe("pass");

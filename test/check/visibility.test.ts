@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { check, type Operation } from "../../sim/check/index.ts";
-import { cases, dated } from "../cases.ts";
+import { cases, dated, slow } from "../cases.ts";
 
 type Call = readonly [client: number, f: string, value: unknown, more?: Partial<Operation>];
 
@@ -58,30 +58,34 @@ describe("eventual", () => {
   const update = fc.record({ client: fc.nat(2), isAdd: fc.boolean(), x: fc.nat(1), lasts: fc.nat(5) });
   const FINAL = { invoked: 100, returned: 101 };
 
-  test.each(Object.keys(specifications))("of a %s allows exactly the final values of some visibility", (model) => {
-    const property = fc.property(fc.array(update, { minLength: 2, maxLength: 4 }), (steps) => {
-      const calls = steps.map(({ client, isAdd, x, lasts }, at): Call => {
-        const end = [{ outcome: "info", returned: Infinity } as const, { returned: 10 * at + 15 }][lasts] ?? {};
-        if (model.endsWith("set")) return [client, isAdd ? "add" : "remove", x, end];
-        if (model === "counter") return [client, "add", isAdd ? x + 1 : -1, end];
-        return [client, model === "log" ? "append" : "write", `v${at}`, end];
+  test.each(Object.keys(specifications))(
+    "of a %s allows exactly the final values of some visibility",
+    slow,
+    (model) => {
+      const property = fc.property(fc.array(update, { minLength: 2, maxLength: 4 }), (steps) => {
+        const calls = steps.map(({ client, isAdd, x, lasts }, at): Call => {
+          const end = [{ outcome: "info", returned: Infinity } as const, { returned: 10 * at + 15 }][lasts] ?? {};
+          if (model.endsWith("set")) return [client, isAdd ? "add" : "remove", x, end];
+          if (model === "counter") return [client, "add", isAdd ? x + 1 : -1, end];
+          return [client, model === "log" ? "append" : "write", `v${at}`, end];
+        });
+        const updates = historyOf(calls);
+        const allowed = new Set<string>();
+        for (const dropped of subsets(updates.filter(({ outcome }) => outcome === "info"))) {
+          const applied = updates.filter((one) => !dropped.includes(one));
+          for (const saw of visibilities(applied, (a, b) => a.returned < b.invoked))
+            for (const value of specifications[model]!(applied, saw)) allowed.add(JSON.stringify(value));
+        }
+        const sets = subsets(sorted(inputs(updates)));
+        for (const value of model === "counter" ? [-2, -1, 0, 1, 2, 3] : model === "log" ? sets.flatMap(orders) : sets)
+          expect([value, verdictOf(model, "eventual", ...calls, [9, "read", value, FINAL])]).toEqual([
+            value,
+            allowed.has(JSON.stringify(value)) ? "pass" : "fail",
+          ]);
       });
-      const updates = historyOf(calls);
-      const allowed = new Set<string>();
-      for (const dropped of subsets(updates.filter(({ outcome }) => outcome === "info"))) {
-        const applied = updates.filter((one) => !dropped.includes(one));
-        for (const saw of visibilities(applied, (a, b) => a.returned < b.invoked))
-          for (const value of specifications[model]!(applied, saw)) allowed.add(JSON.stringify(value));
-      }
-      const sets = subsets(sorted(inputs(updates)));
-      for (const value of model === "counter" ? [-2, -1, 0, 1, 2, 3] : model === "log" ? sets.flatMap(orders) : sets)
-        expect([value, verdictOf(model, "eventual", ...calls, [9, "read", value, FINAL])]).toEqual([
-          value,
-          allowed.has(JSON.stringify(value)) ? "pass" : "fail",
-        ]);
-    });
-    fc.assert(property, { numRuns: cases(model === "log" ? 6 : 30), seed: dated(1) });
-  });
+      fc.assert(property, { numRuns: cases(model === "log" ? 6 : 30), seed: dated(1) });
+    },
+  );
 
   test("a remove certainly saw what its replica had returned, unless the add was retried", () => {
     const on = (servedBy: string, timesReceived = 1) => ({ notes: { servedBy, timesReceived } });

@@ -65,7 +65,7 @@ test("with an arbiter, w: majority saves the writes, and stops them while a data
   expect(changes).toContainEqual({ row: "secondary-dies", figure: "writes", isGain: false });
 });
 
-test("explain tries a preset's remedy first, and names its cost", async () => {
+test("explain tries a preset's remedy first, and names its cost", slow, async () => {
   const scenario = `version: 2
 protocol: patroni
 nodes: 2

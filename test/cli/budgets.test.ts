@@ -2,6 +2,7 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import type { RunResult } from "../../sim/result/result.ts";
+import { slow } from "../cases.ts";
 import { emptyFolder, splitbrain } from "./cli.ts";
 import { viewHere } from "./viewing.ts";
 
@@ -30,7 +31,7 @@ describe.each([
   ["--run-events", "10", "the limit of 10 events (raise it with --run-events)"],
   ["--run-memory", "32MiB", "the limit of 32 MiB of memory (raise it with --run-memory)"],
 ])("a run that exceeds %s", (option, limit, sentence) => {
-  it.each(["run", "explain", "export", "diff"])("makes %s say so and exit 3", async (command) => {
+  it.each(["run", "explain", "export", "diff"])("makes %s say so and exit 3", slow, async (command) => {
     const cwd = folder();
     const { code, stdout, stderr } = await splitbrain([command, "s.yaml", option, limit], { cwd });
     expect(`${stdout}${stderr}`.replace(/\s+/g, " ")).toContain(sentence);
@@ -59,6 +60,7 @@ it("explain says why the run in a trace was aborted, and does not take an aborte
 
 it.each(["run", "explain", "export", "diff", "view --no-open --port 0"])(
   "%s names --run-timeout when a handler does not return",
+  slow,
   async (command) => {
     const cwd = folder(
       "{ version: 1, protocol: ./stuck.mjs, nodes: 1, duration: 1s, workload: { operations: { read: 1 } } }",

@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { slow } from "../cases.ts";
 import { emptyFolder, splitbrain } from "./cli.ts";
 
 type Line = readonly [process: number, type: string, f: string, key: string, value: unknown, error?: string];
@@ -103,7 +104,7 @@ describe("splitbrain check", () => {
     expect(code).toBe(1);
   });
 
-  it("judges the history of a run of ours as the run did", async () => {
+  it("judges the history of a run of ours as the run did", slow, async () => {
     const cwd = emptyFolder();
     const run = await splitbrain(["run", "raft/leader-isolated", "--quiet"], { cwd });
     expect(run.code).toBe(0);

@@ -5,6 +5,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { workerEnvironment } from "../../sim/campaign/workers/environment.ts";
 import { installation } from "../../sim/scaffold/ci/installation.node.ts";
+import { slow } from "../cases.ts";
 import { hasSignals } from "../platform.ts";
 import { emptyFolder, outcomeOf, program, splitbrain, start } from "./cli.ts";
 
@@ -35,21 +36,26 @@ test.each(["s.yaml", "-s.yaml"])("`run -- %s` runs that file", async (name) => {
   expect(JSON.parse(stdout).verdict).toBe("pass");
 });
 
-test.runIf(hasSignals).each(["SIGINT", "SIGTERM"] as const)("%s ends the process after its report", async (signal) => {
-  const cwd = folderWith({ "s.yaml": SCENARIO.replace("1s", "24h") });
-  const child = start(["run", "s.yaml", "--no-trace"], { cwd });
-  const outcome = outcomeOf(child);
-  await expect.poll(() => existsSync(join(cwd, ".splitbrain")), { timeout: 60_000 }).toBe(true);
+test.runIf(hasSignals).each(["SIGINT", "SIGTERM"] as const)(
+  "%s ends the process after its report",
+  slow,
+  async (signal) => {
+    const cwd = folderWith({ "s.yaml": SCENARIO.replace("1s", "24h") });
+    const child = start(["run", "s.yaml", "--no-trace"], { cwd });
+    const outcome = outcomeOf(child);
+    await expect.poll(() => existsSync(join(cwd, ".splitbrain")), { timeout: 60_000 }).toBe(true);
 
-  child.kill(signal);
+    child.kill(signal);
 
-  const { stdout, stderr } = await outcome;
-  expect(stdout + stderr).toMatch(/interrupted/i);
-  expect(child.signalCode).toBe(signal);
-});
+    const { stdout, stderr } = await outcome;
+    expect(stdout + stderr).toMatch(/interrupted/i);
+    expect(child.signalCode).toBe(signal);
+  },
+);
 
 test.runIf(hasSignals).each(["keep s.yaml bug", "new protocol ring"])(
   "`%s` leaves no file if it cannot write",
+  slow,
   (words) => {
     const cwd = folderWith({ "s.yaml": SCENARIO });
     const script = `ulimit -f 0; "$0" "$1" ${words}`;
@@ -71,7 +77,7 @@ test("export writes the file that --out names, and refuses a name of another for
   expect([refused.code, refused.stderr]).toEqual([2, expect.stringContaining("Use --to svg")]);
 });
 
-test("a rejected promise in the user's module is not reported as our bug", async () => {
+test("a rejected promise in the user's module is not reported as our bug", slow, async () => {
   const invariants = `import { defineInvariant } from "splitbrain";
 Promise.reject(new Error("forgotten"));
 export default [defineInvariant("any", () => true)];`;

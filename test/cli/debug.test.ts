@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { transform } from "esbuild";
 import { expect, onTestFinished, test } from "vitest";
+import { slow } from "../cases.ts";
 import { InspectorClient, type Json } from "../services/debug/clients.ts";
 import { emptyFolder, outcomeOf, printed, root, splitbrain, start, startProgram } from "./cli.ts";
 
@@ -109,13 +110,13 @@ test.each([
   ["a trace, at its failure", [".splitbrain/s-seed1.trace"], "request.f", 16, "read"],
   ["a time, before the handler has changed the state", ["s.yaml", "--at", "2s"], "state.values", 20, { x: 7 }],
   ["a node's first boot", ["s.yaml", "--at", "0s", "--on", "n2"], "1", 11, 1],
-])("it stops for %s", async (_, words, expression, line, value) => {
+])("it stops for %s", slow, async (_, words, expression, line, value) => {
   const cwd = project();
   await splitbrain(["run", "s.yaml"], { cwd });
   expect(await pauseOf(cwd, ["debug", ...words], expression)).toMatchObject({ line, value, code: 0 });
 });
 
-test("in a variant, it passes over the bundled handlers, and stops in the replaced rule", async () => {
+test("in a variant, it passes over the bundled handlers, and stops in the replaced rule", slow, async () => {
   const cwd = emptyFolder();
   writeFileSync(join(cwd, "variant.ts"), VARIANT);
   writeFileSync(join(cwd, "s.yaml"), "{ version: 2, protocol: ./variant.ts, duration: 1s, workload: { clients: 0 } }");
@@ -127,13 +128,13 @@ test("in a variant, it passes over the bundled handlers, and stops in the replac
   });
 });
 
-test("a hunt's failure prints a command that stops in its shrunk run", async () => {
+test("a hunt's failure prints a command that stops in its shrunk run", slow, async () => {
   const cwd = project();
   const { stdout } = await splitbrain(["hunt", "./store.ts"], { cwd });
   expect(await pauseOf(cwd, offeredIn(stdout), "state.values")).toMatchObject({ line: 16, value: {}, code: 0 });
 });
 
-test("a property's failure prints one too", async () => {
+test("a property's failure prints one too", slow, async () => {
   const cwd = emptyFolder();
   mkdirSync(join(cwd, "node_modules"));
   symlinkSync(root, join(cwd, "node_modules/splitbrain"), "junction");
@@ -150,7 +151,7 @@ test("a property's failure prints one too", async () => {
   });
 });
 
-test("a bundled protocol's failure prints no such command", async () => {
+test("a bundled protocol's failure prints no such command", slow, async () => {
   const cwd = emptyFolder();
   const staleRead = `version: 2
 protocol: lww-register
@@ -175,7 +176,7 @@ test.each([
   expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
 });
 
-test("a port that is in use is an error", async () => {
+test("a port that is in use is an error", slow, async () => {
   const server = createServer().listen(0, "127.0.0.1");
   onTestFinished(() => void server.close());
   await once(server, "listening");
@@ -186,7 +187,7 @@ test("a port that is in use is an error", async () => {
   expect([code, stderr]).toEqual([2, expect.stringContaining(`port ${port} of 127.0.0.1 cannot be used`)]);
 });
 
-test("Ctrl-C ends the wait for a debugger", async () => {
+test("Ctrl-C ends the wait for a debugger", slow, async () => {
   const child = start(["debug", "s.yaml", "--at", "1s", "--port", "0"], { cwd: project() });
   await printed(child, "stderr", /Debugger listening/);
   child.kill("SIGINT");

@@ -11,6 +11,7 @@ import { paintFor } from "../../sim/cli/output/terminal.ts";
 import { aliasesOf } from "../../sim/scenario/protocol/aliases.ts";
 import { optionsShape } from "../../sim/scenario/format/index.ts";
 import { settingsBelow } from "../../sim/reference/settings.ts";
+import { slow } from "../cases.ts";
 import { emptyFolder, splitbrain } from "./cli.ts";
 
 const entries = collectEntries();
@@ -39,7 +40,7 @@ describe("finding a name", () => {
     ["workload.retry", "key workload.retry"],
   ])("%s is the %s", (name, expected) => expect(found(name)).toEqual([expected]));
 
-  it("finds every entry by its own name", () => {
+  it("finds every entry by its own name", slow, () => {
     const lost = entries.filter((entry, index) => index % 7 === 0 && !isFound(entry));
     expect(lost.map(({ name }) => name)).toEqual([]);
   });

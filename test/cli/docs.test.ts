@@ -10,6 +10,7 @@ import { commandBlocks, staleManualPages } from "../../sim/cli/docs/command-bloc
 import { filled } from "../../sim/reference/pages.node.ts";
 import { metrics } from "../../sim/metrics/index.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
+import { slow } from "../cases.ts";
 import { root } from "./cli.ts";
 
 const entries = collectEntries();
@@ -19,7 +20,7 @@ const fill = (text: string): string => filled(text, "protocols/README.md", entri
 const invariantsOf = (protocol: string) =>
   ofKind(entries, "protocol").find(({ name }) => name === protocol)!.invariants;
 
-it("the generated parts of the manual are up to date: run `npm run docs`", () => {
+it("the generated parts of the manual are up to date: run `npm run docs`", slow, () => {
   expect(staleManualPages().map(({ page }) => page)).toEqual([]);
 });
 

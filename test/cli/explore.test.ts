@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { isNightly } from "../cases.ts";
+import { isNightly, slow } from "../cases.ts";
 import { emptyFolder, splitbrain } from "./cli.ts";
 import { folderWith, moduleWith } from "./hunting.ts";
 import { hasSignals } from "../platform.ts";
@@ -26,7 +26,7 @@ describe("splitbrain explore", () => {
     expect(flat(explained.stdout)).toContain("a schedule of 5 steps, with 1 crash.");
   });
 
-  it("runs the command that `new protocol` prints, and says what the pass covers", async () => {
+  it("runs the command that `new protocol` prints, and says what the pass covers", slow, async () => {
     const cwd = emptyFolder();
     const { stdout: steps } = await splitbrain(["new", "protocol", "mine"], { cwd });
     const [, module] = /^ {2}splitbrain explore (\S+)$/m.exec(steps)!;
@@ -51,7 +51,7 @@ describe("splitbrain explore", () => {
   it.each([
     [["--time", "1ms"], "time limit of 1ms"],
     [["--memory", "32MiB"], "memory limit of 32 MiB"],
-  ])("with %j stops as unknown, with the depth and what varies most", async (limit, reason) => {
+  ])("with %j stops as unknown, with the depth and what varies most", slow, async (limit, reason) => {
     const { code, stdout } = await splitbrain(["explore", "raft", "--timeouts", "9", ...limit], { cwd: emptyFolder() });
     expect(code).toBe(3);
     expect(flat(stdout)).toContain(reason);
@@ -69,7 +69,7 @@ describe("splitbrain explore", () => {
     expect([code, flat(stdout)]).toEqual([0, expect.stringContaining("warning: write never succeeded")]);
   });
 
-  it.runIf(hasSignals)("on Ctrl-C reports how far it got, with exit code 130", async () => {
+  it.runIf(hasSignals)("on Ctrl-C reports how far it got, with exit code 130", slow, async () => {
     // Only the explorer asks for a state's key, so the signal comes during the search.
     const signalling = `explore: { stateKey: (state) => ((process.isSignalled ??= process.kill(process.pid, "SIGINT")), state) },
   invariants: [{ name: "true", summary: "", begin: () => null, onChange: () => undefined }],`;

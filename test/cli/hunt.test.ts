@@ -128,7 +128,9 @@ describe("splitbrain hunt", () => {
 });
 
 describe("a hunt over a module of one's own", () => {
-  it("counts a worker that dies, a run that comes to a stop and one that never ends as that seed's outcome, and goes on", () => withLongerLimits(async (scale) => {
+  it("counts a worker that dies, a run that comes to a stop and one that never ends " +
+    "as that seed's outcome, and goes on",
+    slow, () => withLongerLimits(async (scale) => {
     const read = `const which = state.reads === 1 ? ctx.pick([0, 1, 2, 3]) : 3;
       if (which === 0) process.exit(3);
       if (which === 1) for (;;);
@@ -211,7 +213,7 @@ describe("a hunt's reporters", () => {
 });
 
 describe("a scenario from standard input", () => {
-  it("is hunted too, and --quiet prints the summary line alone", async () => {
+  it("is hunted too, and --quiet prints the summary line alone", slow, async () => {
     const cwd = emptyFolder();
     const { code, stdout, stderr } = await splitbrain(["hunt", "-", "--runs", "2", "--workers", "1", "--quiet"], { cwd, input: quick });
     expect([code, stdout, stderr]).toEqual([0, expect.stringMatching(/^hunt: verdict=pass runs=2 [^\n]*\n$/) as string, ""]);

@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { slow } from "../cases.ts";
 import { folders } from "../guests/async/support.ts";
 import { splitbrain } from "./cli.ts";
 
@@ -30,15 +31,19 @@ test("git ignores all of .splitbrain", async () => {
   expect(untracked()).toEqual(["s.yaml"]);
 });
 
-test.each(["run s.yaml", "hunt s.yaml --runs 1"])("git ignores what %s writes beside a user's files", async (words) => {
-  const { cwd, command, untracked } = project({ "notes/bug.yaml": SCENARIO });
-  await command(`${words} --out notes --run-events 900000`);
-  writeFileSync(join(cwd, "s.yaml"), SCENARIO.replace("1s", "2s"));
-  await command(`${words} --out notes`);
+test.each(["run s.yaml", "hunt s.yaml --runs 1"])(
+  "git ignores what %s writes beside a user's files",
+  slow,
+  async (words) => {
+    const { cwd, command, untracked } = project({ "notes/bug.yaml": SCENARIO });
+    await command(`${words} --out notes --run-events 900000`);
+    writeFileSync(join(cwd, "s.yaml"), SCENARIO.replace("1s", "2s"));
+    await command(`${words} --out notes`);
 
-  expect(readdirSync(join(cwd, "notes")).join()).toContain(".old");
-  expect(untracked()).toEqual(["notes/bug.yaml", "s.yaml"]);
-});
+    expect(readdirSync(join(cwd, "notes")).join()).toContain(".old");
+    expect(untracked()).toEqual(["notes/bug.yaml", "s.yaml"]);
+  },
+);
 
 test("a kept failure and a figure are not ignored in a folder that has traces", async () => {
   const { command, untracked } = project();

@@ -5,6 +5,7 @@ import { protocols } from "../../protocols/index.ts";
 import { legend, type ListedFault } from "../../sim/reference/fault-reference.ts";
 import { ownMutants } from "../../sim/protocol/parts.ts";
 import { bundledPath } from "../../sim/app/load/scenario-source.node.ts";
+import { slow } from "../cases.ts";
 import { emptyFolder, splitbrain } from "./cli.ts";
 
 type Listed = readonly { readonly name: string; readonly summary: string }[];
@@ -23,7 +24,7 @@ describe("splitbrain list", () => {
     ["models", ["register", "cas-register", "kv"]],
     ["metrics", ["availability", "unavailable.longest", "latency.p99", "messages.perOperation"]],
     ["levels", ["linearizable", "readYourWrites", "monotonicReads"]],
-  ])("gives %s as an array of names and summaries with --json", async (kind, expected) => {
+  ])("gives %s as an array of names and summaries with --json", slow, async (kind, expected) => {
     const listed = await list(kind);
     expect(listed.map((one) => one.name)).toEqual(expect.arrayContaining(expected));
     for (const one of listed) {

@@ -36,7 +36,8 @@ describe("a hunt that is killed", () => {
     expect(new Set(digests(cwd)).size).toBe(runs);
   });
 
-  it("while it makes a failure smaller, makes it smaller when it is carried on, and runs nothing again", async () => {
+  it("while it makes a failure smaller, makes it smaller when it is carried on, and runs nothing again",
+    slow, async () => {
     const args = ["hunt", "mine.yaml", "--runs", "20"];
     const whole = await huntJson(args.slice(1), folderWith(sometimes));
     const cwd = folderWith(sometimes);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { MutateResult } from "../../sim/app/mutate/result.ts";
+import { slow } from "../cases.ts";
 import { splitbrain } from "./cli.ts";
 import { folderWith } from "./hunting.ts";
 
@@ -93,7 +94,7 @@ describe("splitbrain mutate", () => {
     ]);
   });
 
-  it("finds the source of a bundled protocol, and takes samples that do not overlap", async () => {
+  it("finds the source of a bundled protocol, and takes samples that do not overlap", slow, async () => {
     const listed = async (sample: string): Promise<string[]> => {
       const { stdout } = await mutate(`abd/quorums --list --json --sample ${sample}`);
       return (JSON.parse(stdout) as MutateResult).mutants.map((mutant) => JSON.stringify(mutant));

@@ -8,7 +8,7 @@ import { campaignsIn, openQueue, planKey, workersIn } from "../../sim/campaign/w
 import type { SweepJson } from "../../sim/campaign/sweep/json.ts";
 import type { HuntResult } from "../../sim/app/hunt/result.ts";
 import { programState } from "../../sim/platform/program-state.node.ts";
-import { freePort, redisTest, type TestRedis, slowRedisTest } from "../campaign/redis.ts";
+import { freePort, redisTest, slowRedisTest, type TestRedis } from "../campaign/redis.ts";
 import { emptyFolder, outcomeOf, printed, splitbrain, start } from "./cli.ts";
 import { hasLines, startHeld } from "./held.ts";
 import { folderWith, huntJson, moduleWith, withModule, withoutTime } from "./hunting.ts";
@@ -153,7 +153,7 @@ describe("splitbrain sweep --queue", () => {
     expect([result.runs, result.cells.length, (await outcome).stdout]).toEqual([10, 2, "worker: runs=10 campaigns=1\n"]);
   }, LONG_MS);
 
-  redisTest("sends each cell's module to the workers", async (redis) => {
+  slowRedisTest("sends each cell's module to the workers", async (redis) => {
     const experiment = "experiment: { repeat: 1, cells: { good: {}, bad: { protocol: ./other.js } } }\n";
     const modules = { "mine.js": moduleWith(""), "other.js": moduleWith('throw new Error("other");') };
     const cwd = folderWith({ ...modules, "mine.yaml": withModule + experiment });
@@ -164,7 +164,7 @@ describe("splitbrain sweep --queue", () => {
     expect((await outcome).stdout).toBe("worker: runs=2 campaigns=1\n");
   }, LONG_MS);
 
-  redisTest("chooses a design, whose scenario finds its module", async (redis) => {
+  slowRedisTest("chooses a design, whose scenario finds its module", async (redis) => {
     const experiment = "experiment: { repeat: 1, minimize: latency.p50, vary: { network.latency: [5ms, 1ms] } }\n";
     const cwd = folderWith({ ...sometimes, "mine.yaml": withModule + experiment });
     const { child, outcome } = startWorker(redis);

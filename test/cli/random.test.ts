@@ -5,6 +5,7 @@ import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { readTraceFile } from "../../sim/trace/file.node.ts";
 import type { RunResult } from "../../sim/result/result.ts";
+import { slow } from "../cases.ts";
 import { outputsIn, emptyFolder, root, splitbrain } from "./cli.ts";
 
 const storm = `version: 1
@@ -47,7 +48,7 @@ it("the drawn schedule is left as a scenario that gives the same digest and verd
   for (const comment of ["# as ever", "# whatever comes"]) expect(written).toContain(comment);
 });
 
-it("the schedule is in the JSON, by its published schema, and in the trace, which can be run again", async () => {
+it("the schedule is in the JSON, by its published schema, and in the trace, which can be run again", slow, async () => {
   const cwd = folderWith("storm.yaml", storm);
   const result = await runJson(["storm.yaml"], cwd);
   const validate = new Ajv().compile(JSON.parse(readFileSync(join(root, ".dist/schema/result.json"), "utf8")) as object);

@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { slow } from "../cases.ts";
 import { folderWith } from "../services/compose/support.ts";
 import { splitbrain } from "./cli.ts";
 
@@ -69,7 +70,7 @@ const leak = (...kinds: string[]): string => `const serve = (kind) => (state, re
     invariants: [{ name: "bounded", summary: "",
       onChange: (_, node, view) => (view.shown(node).count > 20 ? { message: "leaked", nodes: [node] } : undefined) }] };`;
 
-test("a fix that halves a leak passes the shrunk failure, and fails its original", async () => {
+test("a fix that halves a leak passes the shrunk failure, and fails its original", slow, async () => {
   const cwd = folderWith({
     "leak.mjs": leak("read", "write"),
     "s.yaml": "{ protocol: ./leak.mjs, nodes: 1, duration: 10s, workload: { rate: 20/s } }",

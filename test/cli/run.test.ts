@@ -4,6 +4,7 @@ import Ajv from "ajv";
 import { describe, expect, it } from "vitest";
 import { readTraceFile } from "../../sim/trace/file.node.ts";
 import type { RunResult } from "../../sim/result/result.ts";
+import { slow } from "../cases.ts";
 import { outputsIn, emptyFolder, outcomeOf, root, splitbrain, start } from "./cli.ts";
 import { hasFullDevice, hasSignals } from "../platform.ts";
 
@@ -41,7 +42,7 @@ describe("splitbrain run", () => {
     expect(outputsIn(join(cwd, ".splitbrain"))).toEqual(["small-seed1.history.jsonl", "small-seed1.trace"]);
   });
 
-  it("prints lines of at most 80 columns where there is no terminal, and no colour", async () => {
+  it("prints lines of at most 80 columns where there is no terminal, and no colour", slow, async () => {
     const { stdout } = await splitbrain(["run", "raft/leader-isolated"], { cwd: emptyFolder() });
     expect(stdout).not.toContain("\u001b");
     const wide = stdout.split("\n").filter((line) => line.length > 80 && !line.includes(".splitbrain/"));
@@ -80,7 +81,7 @@ describe("splitbrain run", () => {
     expect(existsSync(join(cwd, ".splitbrain/small-seed2.trace"))).toBe(true);
   });
 
-  it("takes a scenario from standard input, and names its files for the scenario", async () => {
+  it("takes a scenario from standard input, and names its files for the scenario", slow, async () => {
     const cwd = emptyFolder();
     const fromFile = await runJson(["small.yaml"], folderWith({ "small.yaml": small }));
     const fromInput = await runJson(["-"], cwd, small);
@@ -148,7 +149,7 @@ describe("an interrupted run", () => {
     expect(outputsIn(join(cwd, ".splitbrain"))).toEqual(["endless-seed1.history.jsonl", "endless-seed1.trace"]);
   });
 
-  it.runIf(hasSignals)("says in its report that it was interrupted, and when", async () => {
+  it.runIf(hasSignals)("says in its report that it was interrupted, and when", slow, async () => {
     const cwd = folderWith({ "endless.yaml": endless });
     const child = start(["run", "endless.yaml"], { cwd });
     const ended = outcomeOf(child);

@@ -5,6 +5,7 @@ import { readdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ownColour, printable } from "../../sim/cli/output/controls.ts";
+import { slow } from "../cases.ts";
 import { hasSignals } from "../platform.ts";
 import { emptyFolder, outcomeOf, plainEnvironment, printed, program, root, splitbrain, start } from "./cli.ts";
 
@@ -27,7 +28,7 @@ test("`run` works if Node.js permits only access to files", LONG, () => {
   expect(status, stderr).toBe(0);
 });
 
-test("a property runs in a vm context", LONG, () => {
+test("a property runs in a vm context", slow, () => {
   const cwd = folderWith({
     "a.test.mjs": `import { assertProperty } from ${JSON.stringify(join(root, ".dist/index.js"))};
       test("a", { timeout: 200_000 }, () => assertProperty("abd", { search: "basic", runs: 1 }));`,
@@ -45,7 +46,7 @@ export default {
   onTimer: { tick(_, ctx) { if (!isSaid) console.error("started"); isSaid = true; ctx.setTimer("tick", 1e6); } },
 };`;
 
-test.runIf(hasSignals)("SIGTERM ends a run with `--run-memory`, and its quiet line is no pass", LONG, async () => {
+test.runIf(hasSignals)("SIGTERM ends a run with `--run-memory`, and its quiet line is no pass", slow, async () => {
   const cwd = folderWith({ "p.mjs": ENDLESS, "s.yaml": "version: 2\nprotocol: ./p.mjs\nduration: 24h\n" });
   const child = start(["run", "s.yaml", "--quiet", "--no-trace", "--run-memory", "16GiB"], { cwd });
   const ended = outcomeOf(child);
@@ -55,7 +56,7 @@ test.runIf(hasSignals)("SIGTERM ends a run with `--run-memory`, and its quiet li
   expect([code, stdout.split(" ")[0]]).toEqual([143, "interrupted"]);
 });
 
-test.runIf(hasSignals)("SIGHUP leaves no process of a run with `--run-memory`", LONG, async () => {
+test.runIf(hasSignals)("SIGHUP leaves no process of a run with `--run-memory`", slow, async () => {
   const cwd = folderWith({ "p.mjs": ENDLESS, "s.yaml": "version: 2\nprotocol: ./p.mjs\nduration: 24h\n" });
   const child = start(["run", "s.yaml", "--quiet", "--no-trace", "--run-memory", "16GiB"], { cwd });
   // The pipes close only when the last process that has them ends.
@@ -103,7 +104,7 @@ test("no control character of a title, a fault's name, a key or a wrong line is 
   }
 });
 
-test("the time limit applies to each node's boot, and still ends one that never returns", LONG, () => {
+test("the time limit applies to each node's boot, and still ends one that never returns", slow, () => {
   const booting = (condition: string) => `const cell = new Int32Array(new SharedArrayBuffer(4));
     export default { name: "slow", onMessage: {}, onRequest: {},
       boot(ctx) { do Atomics.wait(cell, 0, 0, 10); while (${condition}); return {}; } };`;

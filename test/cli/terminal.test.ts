@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { alignRows, fitRows, paintFor, width, wrap } from "../../sim/cli/output/terminal.ts";
+import { slow } from "../cases.ts";
 import { emptyFolder, outcomeOf, plainEnvironment, printed, program, startProgram } from "./cli.ts";
 
 /** What a person sees: `script` gives the program a terminal of its own. */
@@ -22,7 +23,7 @@ describe("colour", () => {
     expect(hasColour(true, {}, true)).toBe(false);
   });
 
-  it("appears in the report on a terminal, unless NO_COLOR or --no-color says otherwise", () => {
+  it("appears in the report on a terminal, unless NO_COLOR or --no-color says otherwise", slow, () => {
     const cwd = emptyFolder();
     expect(onTerminal("list protocols", cwd)).toContain("\u001b[1mraft\u001b[22m");
     expect(onTerminal("list protocols", cwd, { NO_COLOR: "1" })).not.toContain("\u001b");

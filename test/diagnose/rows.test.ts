@@ -6,6 +6,7 @@ import type { RowLine, StoryRow } from "../../sim/explain/steps/index.ts";
 import { rowLines } from "../../sim/explain/steps/rows.ts";
 import { defineInvariant, ms } from "../../sim/index.ts";
 import { Log, type AnyProtocol } from "../../sim/protocol.ts";
+import { slow } from "../cases.ts";
 import { run } from "../runs.ts";
 import { formatStepTimes } from "../../sim/text/times.ts";
 
@@ -124,7 +125,7 @@ test("replicas that ignore each other show the last message, and the state that 
   expect(rows.at(-1)).toMatch(/^the run ends; sent after .*: Tell \| pending timers: tell$/);
 });
 
-test("a gossip timer of diverged replicas shows its dropped message, and not its count of rounds", () => {
+test("a gossip timer of diverged replicas shows its dropped message, and not its count of rounds", slow, () => {
   const writes = ["7.62s", "8.23s"].map((at) => ({ at, client: "c3", write: "k1" }));
   const rows = rowsOf(
     {},

@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import type { RunResult } from "../../sim/result/result.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { runSummary } from "../../viz/worker/summary.ts";
+import { slow } from "../cases.ts";
 import { splitbrain } from "../cli/cli.ts";
 import { folderWith } from "../cli/hunting.ts";
 
@@ -31,7 +32,7 @@ test("the replay's steps are the script's operations and the partition, without 
   expect(omitted).toContain("splitbrain explain");
 });
 
-test("`explain` blames the partition, and does not try the read at the time of the write", async () => {
+test("`explain` blames the partition, and does not try the read at the time of the write", slow, async () => {
   const cwd = folderWith({ "cart.yaml": cart });
   const { stdout } = await splitbrain(["explain", "cart.yaml", "--runs", "1"], { cwd });
   const text = stdout.replace(/\s+/g, " ");

@@ -9,7 +9,7 @@ import { run } from "../runs.ts";
 import { spreadOf, WriteHistory } from "../../sim/diagnose/spread/index.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import type { TraceEvent } from "../../sim/trace/event.ts";
-import { dated } from "../cases.ts";
+import { dated, slow } from "../cases.ts";
 import { scenarioWith } from "../record/copies/scripted.ts";
 
 interface StoredValue {
@@ -78,7 +78,7 @@ describe.each(stores)("%s", (name, { model, copies }) => {
   const followWrites = (): Spread[] =>
     ran().operations.flatMap(({ endEvent }) => spreadOf(ran().history, { type: "write", event: endEvent }) ?? []);
 
-  test("a lane has the values of its replica, at their times", () => {
+  test("a lane has the values of its replica, at their times", slow, () => {
     const spreads = new Map(followWrites().map((spread) => [spread.write.key, spread]));
     expect(spreads.size).toBe(2);
     for (const [key, { lanes }] of spreads) {

@@ -5,6 +5,7 @@ import { fatesOf } from "../../sim/explain/fates.ts";
 import { catchUpsOf } from "../../sim/explain/list/catch-ups.ts";
 import { arrivalOf, firstCopyOf, valueAt, type Spread } from "../../sim/explain/spread/model.ts";
 import { followedText, missText, spreadDetail, spreadTitle, subjectLane } from "../../sim/explain/spread/words.ts";
+import { slow } from "../cases.ts";
 import { run } from "../runs.ts";
 import { findersFor, historyOfTrace, spreadOf } from "../../sim/diagnose/spread/index.ts";
 import { formatInstant } from "../../sim/text/times.ts";
@@ -53,7 +54,7 @@ describe("the conflict's step", () => {
     ["crdt-or-set", /^the remove of (\d+) from k\d loses to the add of \1 .* An add wins .* then contains \1\.$/],
     ["crdt-dw-flag", /^the enable of (k\d) loses to the disable of \1\..* A disable wins .* \1 is then false\.$/],
     ["crdt-ew-flag", /^the disable of (k\d) loses to the enable of \1\..* An enable wins .* \1 is then true\.$/],
-  ])("of %s has one write from each side of a partition, and its rule", (name, pattern) => {
+  ])("of %s has one write from each side of a partition, and its rule", slow, (name, pattern) => {
     const { spread, text } = conflictOf(name);
     expect(text).toMatch(pattern);
     expect(MINORITY.includes(originIn(spread))).not.toBe(MINORITY.includes(spread.defeat!.node));
@@ -242,14 +243,18 @@ describe("with overlapping faults", () => {
     expect(followedText(spread)).not.toContain(formatInstant(untilNs));
   });
 
-  test("a paused replica that finds every write in its queue catches up as it resumes, whatever samples say", () => {
-    const { findCatchUps, result } = simulate("gossip-rumours", { faults, nodes: 9 });
-    expect(catchUpsOf(result)[0]!.untilNs).toBeGreaterThan(4e9);
-    expect(findCatchUps()[1]).toMatchObject({ lagging: [{ replica: "n4" }], untilNs: 3.901e9 });
-  });
+  test(
+    "a paused replica that finds every write in its queue catches up as it resumes, whatever samples say",
+    slow,
+    () => {
+      const { findCatchUps, result } = simulate("gossip-rumours", { faults, nodes: 9 });
+      expect(catchUpsOf(result)[0]!.untilNs).toBeGreaterThan(4e9);
+      expect(findCatchUps()[1]).toMatchObject({ lagging: [{ replica: "n4" }], untilNs: 3.901e9 });
+    },
+  );
 });
 
-test("a write of the causal store comes from its Replicate, and not from the Stabilize that releases it", () => {
+test("a write of the causal store comes from its Replicate, and not from the Stabilize that releases it", slow, () => {
   const { findCatchUps, history, events } = simulate("causal-store", {
     nodes: { eu: 2, us: 2, ap: 2 },
     network: { zones: { "eu-us": "40ms", "eu-ap": "90ms", "us-ap": "70ms" } },

@@ -32,6 +32,7 @@ function replayOf(fields: object) {
 
 test.each(["multi-paxos", "raft"])(
   "in %s, a round trip of 160 ms is late for a timer of at most 130 ms",
+  slow,
   (protocol) => {
     const fields = {
       protocol,

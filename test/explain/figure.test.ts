@@ -14,6 +14,7 @@ import { differencesOf, harmSentence, tradeSentences } from "../../sim/explain/f
 import { comparisonDrawing, figureSvg } from "../../sim/explain/figure/svg.ts";
 import { explainOperation } from "../../sim/explain/figure/why.ts";
 import { lateEndsOf } from "../../sim/explain/figure/work.ts";
+import { slow } from "../cases.ts";
 import { run } from "../runs.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import type { TraceHeader } from "../../sim/trace/event.ts";
@@ -163,17 +164,21 @@ function crowdedFigure(): RunFigure {
   return buildFigure({ scenario: HOSTILE, protocol: "own", seed: 1, nodes } as unknown as TraceHeader, facts);
 }
 
-test("a crowded figure and a comparison of two stay under 200 kB, group their nodes, and keep a user's text as text", () => {
-  const figure = crowdedFigure();
-  const run = { figure, label: HOSTILE };
-  for (const svg of [figureSvg(figure), comparisonDrawing([run, run], []).svg]) {
-    expect(Buffer.byteLength(svg)).toBeLessThan(200_000);
-    expect(new Set(svg.match(/(?<=<)\w+/g))).toEqual(new Set(["svg", "title", "desc", "rect", "path", "text"]));
-    expect(svg.replaceAll("\n", "")).not.toMatch(/[\p{Cc}\p{Cs}]|NaN|Infinity|undefined/u);
-    expect(svg).toContain(">53 others<");
-  }
-  expect(figure.counts).toMatchObject({ served: 8_000, failed: 8_000, timedOut: 16_000, delayed: 8_000 });
-});
+test(
+  "a crowded figure and a comparison of two stay under 200 kB, group their nodes, and keep a user's text as text",
+  slow,
+  () => {
+    const figure = crowdedFigure();
+    const run = { figure, label: HOSTILE };
+    for (const svg of [figureSvg(figure), comparisonDrawing([run, run], []).svg]) {
+      expect(Buffer.byteLength(svg)).toBeLessThan(200_000);
+      expect(new Set(svg.match(/(?<=<)\w+/g))).toEqual(new Set(["svg", "title", "desc", "rect", "path", "text"]));
+      expect(svg.replaceAll("\n", "")).not.toMatch(/[\p{Cc}\p{Cs}]|NaN|Infinity|undefined/u);
+      expect(svg).toContain(">53 others<");
+    }
+    expect(figure.counts).toMatchObject({ served: 8_000, failed: 8_000, timedOut: 16_000, delayed: 8_000 });
+  },
+);
 
 test("faults that overlap all keep their labels, and a long latency has a round tick", () => {
   const figure = figureFrom(`protocol: raft
@@ -189,7 +194,7 @@ expect: { invariants: true }`);
   expect(svg).toMatch(/>Why no leader was elected from [^<]*No majority was reachable/);
 });
 
-test("a violation leads, names the sender of the message, and is not followed by reassurance", () => {
+test("a violation leads, names the sender of the message, and is not followed by reassurance", slow, () => {
   const text = readFileSync("scenarios/work-queue/worker-wakes-up.yaml", "utf8");
   const figure = figureFrom(text.replace(/^version: .*$/m, "").replace(/^duration: .*$/m, "duration: 32s"));
   const sender = /was handling Write from (c\d)\.$/.exec(figure.violation!)?.[1];

@@ -13,6 +13,7 @@ import type { RunResult } from "../../sim/result/result.ts";
 import { wrap } from "../../sim/text/layout.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { runSummary } from "../../viz/worker/summary.ts";
+import { slow } from "../cases.ts";
 import { splitbrain } from "../cli/cli.ts";
 import { folderWith } from "../cli/hunting.ts";
 import { printed, resultOf } from "../record/reports.ts";
@@ -47,33 +48,29 @@ async function placesOf(fields: object) {
   };
 }
 
-test.each(testedProtocols)(
-  "%s has the headline's figures in all five places",
-  { timeout: 60_000 },
-  async (protocol) => {
-    const { headline, verdict, explanation, caption, replay } = await placesOf({
-      protocol,
-      duration: "6s",
-      workload: { rate: "10/s" },
-      faults: [
-        { at: "500ms", for: "1400ms", pause: "random" },
-        { at: "2s", for: "2500ms", pause: "all" },
-      ],
-      expect: { invariants: true },
-    });
-    expect(headline).toMatch(/\d/);
-    expect(explanation).toContain(headline);
-    expect(caption).toContain(headline);
-    expect(`${replay.facts!.text}.`).toBe(headline);
+test.each(testedProtocols)("%s has the headline's figures in all five places", slow, async (protocol) => {
+  const { headline, verdict, explanation, caption, replay } = await placesOf({
+    protocol,
+    duration: "6s",
+    workload: { rate: "10/s" },
+    faults: [
+      { at: "500ms", for: "1400ms", pause: "random" },
+      { at: "2s", for: "2500ms", pause: "all" },
+    ],
+    expect: { invariants: true },
+  });
+  expect(headline).toMatch(/\d/);
+  expect(explanation).toContain(headline);
+  expect(caption).toContain(headline);
+  expect(`${replay.facts!.text}.`).toBe(headline);
 
-    // The verdict of a run with an outage starts with that outage.
-    const [, outage] = /^PASS, but (no \w+ succeeded for \S+)/.exec(verdict) ?? [];
-    if (/^No \w+ succeeded/.test(headline) && verdict.startsWith("PASS, but no ")) {
-      expect(figuresIn(outage!)).toEqual(figuresIn(headline).slice(0, 1));
-      expect(replay.headline).toContain(outage);
-    }
-  },
-);
+  // The verdict of a run with an outage starts with that outage.
+  const [, outage] = /^PASS, but (no \w+ succeeded for \S+)/.exec(verdict) ?? [];
+  if (/^No \w+ succeeded/.test(headline) && verdict.startsWith("PASS, but no ")) {
+    expect(figuresIn(outage!)).toEqual(figuresIn(headline).slice(0, 1));
+    expect(replay.headline).toContain(outage);
+  }
+});
 
 test("undone writes have one count in all five places, and the caption relates it to the plot's", async () => {
   const faults = [{ at: "1s", skew: "n2", by: "2s" }];
@@ -199,7 +196,7 @@ test("a read that a restarted node served was not stale while that node was down
   expect(factOf(result, "stale")).not.toHaveProperty("state");
 });
 
-test("a remedy that halves the lost writes helps, although the limit still fails", { timeout: 60_000 }, async () => {
+test("a remedy that halves the lost writes helps, although the limit still fails", slow, async () => {
   const sentinel = { protocol: "redis-sentinel", options: { "down-after-milliseconds": 5000 }, duration: "50s" };
   const faults = [{ at: "3s", for: "40s", isolate: "leader" }];
   const fields = { ...sentinel, workload: { clients: 2, rate: "3/s" }, faults, expect: { "writes.lost": "== 0" } };

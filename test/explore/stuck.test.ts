@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { explore, run } from "../../sim/library.ts";
 import { defineProtocol, ms, type Protocol } from "../../sim/protocol.ts";
-import { isNightly } from "../cases.ts";
+import { isNightly, slow } from "../cases.ts";
 import { singlePaxos } from "./single-paxos.ts";
 
 const stuck = (protocol: any, bounds: object, more = {}) =>
@@ -31,7 +31,7 @@ test("Paxos is never stuck while a majority is up", () => {
   expect(result.searches[0]!.continued!.succeeded).toEqual(["write"]);
 });
 
-test("without a majority, Paxos is stuck; with ever higher ballots that cannot be proven", () => {
+test("without a majority, Paxos is stuck; with ever higher ballots that cannot be proven", slow, () => {
   const proven = stuck(singlePaxos(false), { down: 2 });
   expect([proven.verdict, proven.counterexample!.steps.length]).toEqual(["fail", 4]);
   const unproven = stuck(singlePaxos(true), { down: 2 });

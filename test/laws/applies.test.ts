@@ -13,7 +13,7 @@ import { defineProtocol, InputError, run, seconds } from "../../sim/index.ts";
 import { Stream } from "../../sim/kernel/stream.ts";
 import type { AnyProtocol } from "../../sim/protocol.ts";
 import { Dice } from "../../sim/scenario/random/dice.ts";
-import { dated, isNightly, sampled } from "../cases.ts";
+import { dated, isNightly, sampled, slow } from "../cases.ts";
 import { isValid, loaded, PROTOCOLS, type Written } from "./scenarios.ts";
 
 vi.spyOn(console, "warn").mockImplementation(() => undefined);
@@ -135,7 +135,7 @@ describe.each(isNightly ? PROTOCOLS : IN_CI)("%s", (name) => {
   });
 
   const guarantees = (["progress", "converged"] as const).filter((guarantee) => deadlineS(guarantee) > 0);
-  test.for(guarantees)("no harmless edit hides a violation of %s", (guarantee, { skip }) => {
+  test.for(guarantees)("no harmless edit hides a violation of %s", slow, (guarantee, { skip }) => {
     const broken = { ...protocol, ...BUGS[guarantee](protocol, nodes.at(-2) ?? nodes[0]!) };
     const endS = WRITES_END_S + deadlineS(guarantee) + 2;
     const load = guarantee === "converged" ? { until: `${WRITES_END_S}s`, keys: 30 } : {};
@@ -207,14 +207,18 @@ test.each([
 test.each([
   ["messages", { slow: { nodes: "all", by: "mix(55% 0s 45% 30s)" } }],
   ["syncs", { diskSlow: { nodes: "all", by: "mix(55% 0s 45% 30s)" } }],
-])("correct Raft need not progress while nearly half of its %s are late, although the median is not", (_, fault) => {
-  const network = { transport: "tcp" };
-  const faults = [{ at: "2s", for: "40s", ...fault }];
-  const result = resultOf({ protocol: "raft", network, workload: { rate: "8/s" }, duration: "100s", faults })!;
+])(
+  "correct Raft need not progress while nearly half of its %s are late, although the median is not",
+  slow,
+  (_, fault) => {
+    const network = { transport: "tcp" };
+    const faults = [{ at: "2s", for: "40s", ...fault }];
+    const result = resultOf({ protocol: "raft", network, workload: { rate: "8/s" }, duration: "100s", faults })!;
 
-  expect(result.metrics["availability"]).toBeLessThan(0.8);
-  expect(result.expectations.find(({ name }) => name === "progress")?.verdict).toBe("pass");
-});
+    expect(result.metrics["availability"]).toBeLessThan(0.8);
+    expect(result.expectations.find(({ name }) => name === "progress")?.verdict).toBe("pass");
+  },
+);
 
 test.each(["slow", "diskSlow"])("a stall still fails after `%s`, once what it delayed has finished", (kind) => {
   const broken = { ...protocols.raft, ...BUGS.progress(protocols.raft) } as AnyProtocol;

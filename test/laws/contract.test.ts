@@ -10,7 +10,7 @@ import { nameOf } from "../../sim/scenario/contract/guarantees.ts";
 import { setupOf } from "../../sim/scenario/contract/setup.ts";
 import { loadFor } from "../../sim/scenario/load.ts";
 import { ScenarioDocument } from "../../sim/scenario/reading/document.ts";
-import { dated, sampled } from "../cases.ts";
+import { dated, sampled, slow } from "../cases.ts";
 import { isProgram } from "../../sim/runtime/program.ts";
 
 const REFUSED = [
@@ -31,7 +31,7 @@ function generatedFor(protocol: AnyProtocol, seed: number) {
 }
 
 describe.each(Object.entries(protocols))("%s", (name, protocol) => {
-  it("gets no fault or workload from a search that its contract refuses", () => {
+  it("gets no fault or workload from a search that its contract refuses", slow, () => {
     for (const seed of seedsOf(name)) {
       const without = [...(protocol.swarm?.without ?? []), ...REFUSED[seed % REFUSED.length]!];
       const narrowed = { ...protocol, swarm: { ...protocol.swarm, without } };

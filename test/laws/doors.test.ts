@@ -4,7 +4,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { whyUntested } from "../../sim/app/hunt/diagnostics.ts";
 import { assertProperty, verify } from "../../sim/index.ts";
-import { isNightly } from "../cases.ts";
+import { isNightly, slow } from "../cases.ts";
 import { folderWith, huntJson } from "../cli/hunting.ts";
 
 const RUNS = 2;
@@ -54,7 +54,7 @@ test.each(BUNDLED)("all doors agree on %s", { timeout: 300_000 }, async (name) =
 
 const MUTANTS = isNightly ? ["quorum-off-by-one", "local-reads", "double-vote"] : ["quorum-off-by-one"];
 
-test.each(MUTANTS)("all doors agree on Raft with the mutant %s", { timeout: 300_000 }, async (mutant) => {
+test.each(MUTANTS)("all doors agree on Raft with the mutant %s", slow, async (mutant) => {
   await throughAllDoors("raft", "raft", folderWith({}), mutant);
 });
 
@@ -68,7 +68,7 @@ test.each([
   ["breaks its guarantee", `${replying}, model: "register", promises: { linearizable: true }`, "fail", /^$/],
   ["never responds", "onRequest: { read() {}, write() {} }", "unknown", /No operation got a response/],
   ["never does its work", 'onRequest: {}, unfinished: () => "it is idle"', "unknown", /left its work unfinished/],
-])("all doors agree on a protocol that %s", { timeout: 300_000 }, async (_, fields, verdict, diagnostic) => {
+])("all doors agree on a protocol that %s", slow, async (_, fields, verdict, diagnostic) => {
   const literal = `{ name: "mine", boot: () => ({ done: 0 }), onMessage: {}, onTimer: {}, ${fields} }`;
   const cwd = folderWith({ "mine.js": `export default ${literal};\n` });
   const { hunt, property } = await throughAllDoors(join(cwd, "mine.js"), new Function(`return ${literal}`)(), cwd);

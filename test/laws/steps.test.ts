@@ -10,6 +10,7 @@ import { headerOf } from "../../sim/run/header.ts";
 import type { RunResult } from "../../sim/result/result.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
+import { slow } from "../cases.ts";
 import { ordinaryScenario, testedProtocols } from "../registry.ts";
 import { bundledContext } from "../scenario/bundled.ts";
 
@@ -32,23 +33,27 @@ function simulate(name: string, text: string) {
   return { whole: whole!, ofReport: ofReport!, ofTrace: again.finish(stored), ofReplay: { steps, focus } };
 }
 
-test.each(testedProtocols)("%s has the same steps under any title, in its run, its trace and its replay", (name) => {
-  // A title with the words of all its events used to select them.
-  const title = Object.keys(protocols[name]!.events ?? {}).join(" ") || "Leader";
-  for (const text of [ordinaryScenario(name), ordinaryScenario(name).replace("40/s", "10/s")]) {
-    const { whole, ofReport, ofTrace, ofReplay } = simulate("Trial", text);
-    expect(whole.moments.length).toBeGreaterThan(1);
-    expect(ofTrace).toEqual(whole);
-    // With details, a harm or a step-down has more clauses.
-    const shapeOf = ({ text, clause: _, ...rest }: Moment) => ({
-      ...rest,
-      ...(rest.kind !== "outage" && rest.effect !== "stepDown" && !rest.severity && { text }),
-    });
-    expect(ofReport.moments.map(shapeOf)).toEqual(whole.moments.filter(({ isDetail }) => !isDetail).map(shapeOf));
-    const titled = simulate(title, text);
-    expect([titled.whole, titled.ofReplay]).toEqual([whole, ofReplay]);
-  }
-});
+test.each(testedProtocols)(
+  "%s has the same steps under any title, in its run, its trace and its replay",
+  slow,
+  (name) => {
+    // A title with the words of all its events used to select them.
+    const title = Object.keys(protocols[name]!.events ?? {}).join(" ") || "Leader";
+    for (const text of [ordinaryScenario(name), ordinaryScenario(name).replace("40/s", "10/s")]) {
+      const { whole, ofReport, ofTrace, ofReplay } = simulate("Trial", text);
+      expect(whole.moments.length).toBeGreaterThan(1);
+      expect(ofTrace).toEqual(whole);
+      // With details, a harm or a step-down has more clauses.
+      const shapeOf = ({ text, clause: _, ...rest }: Moment) => ({
+        ...rest,
+        ...(rest.kind !== "outage" && rest.effect !== "stepDown" && !rest.severity && { text }),
+      });
+      expect(ofReport.moments.map(shapeOf)).toEqual(whole.moments.filter(({ isDetail }) => !isDetail).map(shapeOf));
+      const titled = simulate(title, text);
+      expect([titled.whole, titled.ofReplay]).toEqual([whole, ofReplay]);
+    }
+  },
+);
 
 test("every bundled protocol declares its events", () => {
   expect(Object.keys(protocols).filter((name) => declarationsOf(protocols[name]!).showsNewEvents)).toEqual([]);

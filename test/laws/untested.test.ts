@@ -1,6 +1,7 @@
 /** What was not tested does not pass, and what a correct check does stays a pass. */
 import { expect, test, vi } from "vitest";
 import { assertProperty, defineInvariant, run, verify } from "../../sim/index.ts";
+import { slow } from "../cases.ts";
 
 vi.spyOn(console, "warn").mockImplementation(() => undefined);
 
@@ -57,7 +58,7 @@ test("`converged` is skipped if only one replica is running", () => {
   expect(notAsked).toMatchObject([{ name: "converged", reason: expect.stringContaining("only one replica") }]);
 });
 
-test("a field that only a late run fills is not called always empty", async () => {
+test("a field that only a late run fills is not called always empty", slow, async () => {
   let items = 0;
   const protocol = {
     ...idle,

@@ -4,6 +4,7 @@ import { protocols } from "../../protocols/index.ts";
 import { clientRows } from "../../sim/app/run/figures.ts";
 import { run, scenarioText } from "../../sim/index.ts";
 import type { RunResult } from "../../sim/result/result.ts";
+import { slow } from "../cases.ts";
 import { splitbrain } from "../cli/cli.ts";
 import { folderWith } from "../cli/hunting.ts";
 import { testedProtocols } from "../registry.ts";
@@ -70,13 +71,17 @@ async function queueing(serviceMs: number, rate: string, duration: string): Prom
   return JSON.parse((await splitbrain(["run", "s.yaml", "--json", "--no-trace"], { cwd })).stdout);
 }
 
-test("an async node's backlog is followed too, and a few pending operations are judged by their age", async () => {
-  expect(ofClients(await queueing(30, "50/s", "2s"))).toEqual(ofClients(await queueing(30, "50/s", "4s")));
-  expect(await queueing(1, "50/s", "2s")).toMatchObject({ metrics: { availability: 1 }, pending: { completed: 0 } });
-  const stuck = await queueing(60_000, "3/s", "2s");
-  // Only the reads at 1/3 s and 2/3 s have waited for more than a second.
-  expect([stuck.metrics["availability"], stuck.pending?.unanswered]).toEqual([0, 2]);
-});
+test(
+  "an async node's backlog is followed too, and a few pending operations are judged by their age",
+  slow,
+  async () => {
+    expect(ofClients(await queueing(30, "50/s", "2s"))).toEqual(ofClients(await queueing(30, "50/s", "4s")));
+    expect(await queueing(1, "50/s", "2s")).toMatchObject({ metrics: { availability: 1 }, pending: { completed: 0 } });
+    const stuck = await queueing(60_000, "3/s", "2s");
+    // Only the reads at 1/3 s and 2/3 s have waited for more than a second.
+    expect([stuck.metrics["availability"], stuck.pending?.unanswered]).toEqual([0, 2]);
+  },
+);
 
 const paused = (warmup: string) =>
   run({

@@ -1,6 +1,7 @@
 /** `failover.time`, against the events of the run, and the election metrics that miss a failover. */
 import { expect, test } from "vitest";
 import { seconds } from "../../sim/kernel/time.ts";
+import { slow } from "../cases.ts";
 import { run } from "../runs.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import type { TraceEvent } from "../../sim/trace/event.ts";
@@ -24,7 +25,7 @@ test.each([
   ["primary-backup", "crash: master", "primary.promoted"],
   ["primary-backup", "isolate: leader", "primary.promoted"],
   ["sharded-transactions", "crash: leader(shard-2)", "shard-2/election.won"],
-])("%s with %s", (protocol, fault, event) => {
+])("%s with %s", slow, (protocol, fault, event) => {
   const { after, failoverNs } = observed(protocol, `{ at: 2s, ${fault} }`);
   if (event === undefined) expect(failoverNs).toBeNull();
   // Other shards may lose their leader with the same node.

@@ -108,7 +108,7 @@ describe("the memory of the fold", () => {
     }
   }
 
-  test("does not grow with reads if it only counts operations", () => {
+  test("does not grow with reads if it only counts operations", slow, () => {
     const fold = new Metrics({ nodes: 5, fromNs: 0, untilNs: 1, operationsOnly: true });
     feed(fold, 0, 40);
     feed(fold, 40, 39_960, true);

@@ -1,5 +1,6 @@
 /** Metrics of whole runs, each against a figure that is taken from the trace or the scenario. */
 import { describe, expect, test } from "vitest";
+import { slow } from "../cases.ts";
 import { traced } from "./traced.ts";
 
 const S = 1e9;
@@ -50,7 +51,7 @@ duration: 8s
 workload: { clients: 1, rate: 50/s, arrivals: regular, from: 1s, operations: { write: 1 } }
 faults: [${faults}]`).metrics["replication.lag.maxNs"]! / S;
 
-  test("includes the time to apply", () => {
+  test("includes the time to apply", slow, () => {
     expect(lagOf("readFrom: backups, applyLag: 2s", "")).toBeCloseTo(2, 1);
     expect(lagOf("readFrom: backups, applyLag: 5ms", "")).toBeLessThan(0.02);
   });

@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { metrics } from "../../sim/metrics/index.ts";
-import { cases } from "../cases.ts";
+import { cases, slow } from "../cases.ts";
 import { changes } from "./recount/changes.ts";
 import { differences, recount, valueOf } from "./recount/index.ts";
 import { record, reportOf } from "./recount/recording.ts";
@@ -35,7 +35,7 @@ test("every metric has a recount in ./recount, and a scenario there in which it 
   expect([...unconfirmed]).toEqual([]);
 });
 
-test.each(changes)("no metric depends on $name", (change) => {
+test.each(changes)("no metric depends on $name", slow, (change) => {
   const affected = fc
     .noBias(fc.oneof(...families.map(([, family]) => family)))
     .filter((given) => JSON.stringify(change.apply(given)) !== JSON.stringify(given));

@@ -1,6 +1,7 @@
 /** Stale reads of the sibling store, recounted from the replicas' version vectors instead of the clients' values. */
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
+import { slow } from "../cases.ts";
 import { traced } from "./traced.ts";
 
 const store = (fields: object) => traced(stringify({ protocol: "quorum-store-siblings", ...fields }));
@@ -37,7 +38,7 @@ test.each([
   expect(result.metrics["staleness.share"]).toBe(0);
 });
 
-test.each([1, 2, 3])("with seed %d, a read is stale if its context lacks an acknowledged write's dot", (seed) => {
+test.each([1, 2, 3])("with seed %d, a read is stale if its context lacks an acknowledged write's dot", slow, (seed) => {
   const workload = { rate: "100/s", keys: 2, clients: 5, retry: false };
   const { result, events } = store({
     options: { R: 1, W: 1 },

@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { clientRows, clusterRows } from "../../sim/app/run/figures.ts";
 import { run, scenarioText } from "../../sim/index.ts";
+import { slow } from "../cases.ts";
 import { splitbrain } from "../cli/cli.ts";
 import { folderWith } from "../cli/hunting.ts";
 
@@ -58,7 +59,7 @@ test.each([
   ["election.time", "rises above 500ms", "500ms", shattered],
   ["staleness.time.max", "rises above 500ms", "500ms", { ...gossip, ...busy, protocol: "crdt-g-set" }],
   ["staleness.share", "reaches", "10%", { ...gossip, ...busy }],
-])("explain says when %s %s", async (metric, step, limit, scenario) => {
+])("explain says when %s %s", slow, async (metric, step, limit, scenario) => {
   const cwd = folderWith({ "s.yaml": scenarioText({ ...scenario, expect: { [metric]: `< ${limit}` } }) });
   const { stdout } = await splitbrain(["explain", "s.yaml", "--runs=1"], { cwd });
   expect(stdout).toContain(`${metric} ${step}`);

@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { cpSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
+import { slow } from "../cases.ts";
 import { emptyFolder } from "../cli/cli.ts";
 import { ROOT } from "../house/source.ts";
 // @ts-expect-error It has no declarations.
@@ -99,18 +100,22 @@ function checkoutWith(bodies: Record<string, string>): string {
   return cwd;
 }
 
-test("a file that kills its worker, leaves an unhandled error or has an unknown tag fails, and the queue goes on", () => {
-  const cwd = checkoutWith({
-    a: 'process.kill(process.pid, "SIGKILL")',
-    b: 'Promise.reject(new Error("stray")); await new Promise((done) => setTimeout(done))',
-    c: "",
-    d: ["/*", "@module-tag", "unknown */"].join(" "),
-  });
-  const folder = emptyFolder();
-  expect(nightly(folder, "--files test/", cwd).status).toBe(1);
-  const states = [..."abcd"].map((name) => resultOf(folder, `test/${name}.test.ts`)?.state);
-  expect(states).toEqual(["failed", "failed", "passed", "failed"]);
-});
+test(
+  "a file that kills its worker, leaves an unhandled error or has an unknown tag fails, and the queue goes on",
+  slow,
+  () => {
+    const cwd = checkoutWith({
+      a: 'process.kill(process.pid, "SIGKILL")',
+      b: 'Promise.reject(new Error("stray")); await new Promise((done) => setTimeout(done))',
+      c: "",
+      d: ["/*", "@module-tag", "unknown */"].join(" "),
+    });
+    const folder = emptyFolder();
+    expect(nightly(folder, "--files test/", cwd).status).toBe(1);
+    const states = [..."abcd"].map((name) => resultOf(folder, `test/${name}.test.ts`)?.state);
+    expect(states).toEqual(["failed", "failed", "passed", "failed"]);
+  },
+);
 
 test("a budget that ends before any result is no pass", () => {
   const stdout = expect.stringContaining("0 of 1 passed");

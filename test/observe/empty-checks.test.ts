@@ -10,6 +10,7 @@ import {
   type AnyProtocol,
   type RunValue,
 } from "../../sim/library.ts";
+import { slow } from "../cases.ts";
 
 const verdictOn = ({ expectations }: RunValue, name: string) => expectations.find((one) => one.name === name);
 
@@ -131,7 +132,7 @@ describe("client programs", () => {
     });
   });
 
-  test("disk faults go to the nodes among the targets, and ordinary clients get network faults only", () => {
+  test("disk faults go to the nodes among the targets, and ordinary clients get network faults only", slow, () => {
     expect(targets(pinging, { nodes: ["c1", "n2"], kinds: ["diskStall"] }).nodes).toEqual(new Set(["n2"]));
     expect(targets("lww-register", { nodes: "c1" }).kinds).toEqual(new Set(["isolate"]));
     expect(() => targets(pinging, { nodes: "c1", kinds: ["diskStall"] })).toThrow(

@@ -2,6 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { ms, seconds } from "../../sim/kernel/time.ts";
 import { defineProtocol, withAll, type AnyProtocol } from "../../sim/protocol.ts";
+import { slow } from "../cases.ts";
 import { run } from "../runs.ts";
 import { loadFor } from "../../sim/scenario/load.ts";
 
@@ -79,7 +80,7 @@ describe.each(CHECKS)("$name", ({ name, alone }) => {
     expect([digest, metrics, virtualTimeNs]).toEqual([unchecked.digest, unchecked.metrics, seconds(2)]);
   });
 
-  test("is unknown if the budget of events ends first", () => {
+  test("is unknown if the budget of events ends first", slow, () => {
     const result = resultOf(queue(seconds(610), ms(0.5)));
     expect([result.verdict, result.check?.verdict]).toEqual(["unknown", "unknown"]);
   });

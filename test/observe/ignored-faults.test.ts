@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { slow } from "../cases.ts";
 import { traced } from "../metrics/traced.ts";
 
 const warningsOf = (protocol: string, fault: string) =>
@@ -14,7 +15,7 @@ test.each([
   [WORKFLOW, "diskStall: payment", /^the fault `diskStall` had no effect: payment never used the disk$/],
   [WORKFLOW, "crash: payment, lose: disk", /^`lose` of the fault `crash` had no effect: payment never used the disk$/],
   ["abd", "skew: { nodes: n1, by: 1h }", /^`by` of the fault `skew` had no effect: n1 never read the time of day/],
-])("case %# warns", (protocol, fault, warning) => {
+])("case %# warns", slow, (protocol, fault, warning) => {
   expect(warningsOf(protocol, fault)).toEqual([expect.stringMatching(warning)]);
 });
 

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { defineProtocol, ms, run, seconds, type Value } from "../../sim/library.ts";
+import { slow } from "../cases.ts";
 
 /** A register on n1 that sends its value to the others at every whole second. */
 const periodic = defineProtocol<{ value: Value }, { type: "Copy"; value: Value }, "push">({
@@ -79,7 +80,7 @@ test("replicas that stay apart have differed since the write reached the first o
   );
 });
 
-test("a difference that predates the comparison is not given a false start", () => {
+test("a difference that predates the comparison is not given a false start", slow, () => {
   // With 100 writes a second, the replicas are compared from 200ms before the workload ends.
   const workload = { rate: "100/s", operations: { write: 1 }, until: "9s" };
   const { detail } = converging({ workload, network: { loss: "100%" } });

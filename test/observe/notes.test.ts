@@ -1,8 +1,9 @@
 import { expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { run } from "../../sim/index.ts";
+import { slow } from "../cases.ts";
 
-it("a region's crash has a note about messages in flight, and with an isolation it loses them instead", () => {
+it("a region's crash has a note about messages in flight, and with an isolation it loses them instead", slow, () => {
   const resultWith = (...kinds: string[]) =>
     run({
       version: 1,

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test, vi } from "vitest";
 import { assertProperty, defineProtocol, ms, run, seconds } from "../../sim/index.ts";
+import { slow } from "../cases.ts";
 import { HOLDS } from "../checks.ts";
 import { folderWith } from "../cli/hunting.ts";
 
@@ -98,7 +99,7 @@ describe.each(Object.entries(UNSOUND))("with %s", (_, settings) => {
     expect(outcomeOf("progress", runOf(correct, scenario))).toBe("skipped");
   });
 
-  test("a dead store fails, and so does the healed run that the evidence gives", () => {
+  test("a dead store fails, and so does the healed run that the evidence gives", slow, () => {
     const result = runOf(deadFrom(3), scenario);
     expect(outcomeOf("progress", result)).toBe("fail");
 

@@ -11,7 +11,7 @@ function alarmsFor(seed: number): string[] {
   return alarmsOf(scenario, seed % 4 === 0).map((alarm) => `${alarm} in ${JSON.stringify(scenario)}`);
 }
 
-test.each(seedsFrom(1, 20))("the ordinary scenario of seed %i raises no alarm", (seed) => {
+test.each(seedsFrom(1, 20))("the ordinary scenario of seed %i raises no alarm", slow, (seed) => {
   expect(alarmsFor(seed)).toEqual([]);
 });
 

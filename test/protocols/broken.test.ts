@@ -14,7 +14,7 @@ import type { RunResult } from "../../sim/result/result.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import type { Expectation, Scenario } from "../../sim/scenario/scenario.ts";
 import { outsiders } from "../../sim/world/endpoints.ts";
-import { isNightly } from "../cases.ts";
+import { isNightly, slow } from "../cases.ts";
 import { bundledContext } from "../scenario/bundled.ts";
 import { testedProtocols } from "../registry.ts";
 
@@ -130,7 +130,7 @@ describe.each(testedProtocols)("%s", (name) => {
   const all = [...ofService(protocol), ...ofDelivery(protocol)];
 
   // `delivered` may hold here, because consumers may have received every message that was acknowledged.
-  test("with all nodes down, nothing about service or leaders passes", () => {
+  test("with all nodes down, nothing about service or leaders passes", slow, () => {
     const expectations = [...ofService(protocol), ...ofLeaders(protocol)];
     expect(passing(scenarioOf(name, {}, { crash: "all" }), expectations, tightLimits())).toEqual([]);
   });
@@ -140,7 +140,7 @@ describe.each(testedProtocols)("%s", (name) => {
     expect(passing(isolated, ofService(protocol), isNightly ? tightLimits() : undefined)).toEqual([]);
   });
 
-  test("without clients, nothing about service or delivery passes", () => {
+  test("without clients, nothing about service or delivery passes", slow, () => {
     const idle = scenarioOf(name, { rate: undefined, clients: 0 });
     const counts = hasClients ? ofBadEvents(protocol) : [];
     expect(passing(idle, [...all, ...counts], hasClients ? tightLimits() : undefined)).toEqual([]);

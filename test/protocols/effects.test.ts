@@ -1,5 +1,6 @@
 /** A crash between an effect and its acknowledgement, and what clients and workers do when they are cut off. */
 import { describe, expect, test } from "vitest";
+import { slow } from "../cases.ts";
 import { run } from "../runs.ts";
 import { parse } from "./wire.ts";
 
@@ -25,7 +26,7 @@ faults: [{ every: 1s..3s, between: [10s, 310s], ${fault} }]`);
   }
 
   // A crash finds it at work with the probability `busy`, and on average halfway through.
-  test("repeats half a record per crash if it is always busy", () => {
+  test("repeats half a record per crash if it is always busy", slow, () => {
     const { crashes, duplicates } = crashed("2/s", "for: 10ms, crash: consumer-1");
     expect(crashes).toBeGreaterThan(100);
     expectBinomial(duplicates, crashes, 1 / 2);
@@ -39,7 +40,7 @@ faults: [{ every: 1s..3s, between: [10s, 310s], ${fault} }]`);
   test.each([
     ["a clean shutdown", "for: 10ms, restart: consumer-1", "after"],
     ["a transaction", "for: 10ms, crash: consumer-1", "transaction"],
-  ])("repeats none with %s", (_, fault, commit) => {
+  ])("repeats none with %s", slow, (_, fault, commit) => {
     const { crashes, duplicates } = crashed("1/s", fault, commit);
     expect([crashes > 100, duplicates]).toEqual([true, 0]);
   });

@@ -4,7 +4,7 @@ import { bundledScenarios } from "../../sim/scenario/bundled.ts";
 import { withAnswer } from "../../sim/scenario/outcome/question.ts";
 import { bundled, runFile } from "./running.ts";
 import { parse, record, type Recording } from "./wire.ts";
-import { isNightly, slowCases } from "../cases.ts";
+import { isNightly, slow, slowCases } from "../cases.ts";
 
 type Receipt = { name: string; token: number };
 type Change = { key: string; version: number };
@@ -165,7 +165,7 @@ const counted = questions.filter((name) => isNightly || !LONG.includes(name));
 describe("the bundled questions", () => {
   it("all have an independent count", () => expect(questions.toSorted()).toEqual(Object.keys(figures).sort()));
 
-  it.each(counted)("%s quotes true figures, and its change gives a different answer", (name) => {
+  it.each(counted)("%s quotes true figures, and its change gives a different answer", slow, (name) => {
     const { verdict, answer, changed } = checkedAnswers(name);
     expect(verdict).toBe("pass");
     expect(changed).not.toBe(answer);
@@ -176,7 +176,7 @@ describe("the bundled questions", () => {
     ["work-queue/worker-wakes-up", "options.fencing=true", /^It did none in this run/],
     ["outbox/crash-between-two-writes", "faults=[] workload.until=5s duration=10s", /^No event was lost/],
     ["outbox/refund-before-charge", "seed=2", /^The customer\./],
-  ])("%s stays true with %s", (name, settings, opening) => {
+  ])("%s stays true with %s", slow, (name, settings, opening) => {
     expect(checkedAnswers(name, ...settings.split(" ")).answer).toMatch(opening);
   });
 });
@@ -187,7 +187,7 @@ const others = [...all, ...bundled("primary-backup")].filter(
   (name) => ![...counted, ...checkedElsewhere].includes(name),
 );
 
-it.each(others)("%s passes", (name) => {
+it.each(others)("%s passes", slow, (name) => {
   const { verdict, expectations } = runFile(`scenarios/${name}.yaml`);
   expect([verdict, expectations.filter((one) => one.verdict !== "pass")]).toEqual(["pass", []]);
 });

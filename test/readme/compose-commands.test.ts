@@ -6,6 +6,7 @@ import { delimiter, join } from "node:path";
 import { expect } from "vitest";
 import { buildFolder } from "../../sim/guests/programs/build.ts";
 import { findIn } from "../../sim/guests/programs/search-path.ts";
+import { slow } from "../cases.ts";
 import { splitbrain } from "../cli/cli.ts";
 import { folderWith } from "../services/compose/support.ts";
 import { configurationOf, dockerArchive, folder, sha256, tarOf } from "../services/images/assemble.ts";
@@ -83,4 +84,9 @@ async function followPage(): Promise<void> {
   expect(readFileSync(join(cwd, ".github/workflows/hunt.yaml"), "utf8")).toContain("regressions --pull --build");
 }
 
-programTest("the manual's commands take a Compose project to a kept failure and a workflow", followPage, PROGRAMS);
+programTest(
+  "the manual's commands take a Compose project to a kept failure and a workflow",
+  followPage,
+  PROGRAMS,
+  slow.tags,
+);

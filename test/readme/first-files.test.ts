@@ -20,7 +20,7 @@ async function outputOf(command: string) {
   return { text: stdout.replace(/\s+/g, " "), file: (name: string) => readFileSync(join(cwd, name), "utf8") };
 }
 
-test("`run` and `sweep` both show the fault in the p99", async () => {
+test("`run` and `sweep` both show the fault in the p99", slow, async () => {
   const run = await outputOf("run failover.yaml");
   const [, p99] = /latency\.p99@during (\d+ms)/.exec(run.text)!;
   const sweep = await outputOf("sweep failover.yaml --runs 1 --workers 1");
@@ -39,7 +39,7 @@ test.each(["run stale.yaml", "sweep stale.yaml --runs 2 --workers 1", "hunt stal
   },
 );
 
-test("a hunt of the failover passes", async () => {
+test("a hunt of the failover passes", slow, async () => {
   expect((await outputOf("hunt failover.yaml --runs 2 --workers 1")).text).toContain("PASS");
 });
 
@@ -51,7 +51,7 @@ test("`explain` has one timeline, and tries the file's other timeout and a short
   expect(text.match(/no effect/g)).toHaveLength(1);
 });
 
-test("`explain` and the figure call the read stale, and the other figure has the election", async () => {
+test("`explain` and the figure call the read stale, and the other figure has the election", slow, async () => {
   expect((await outputOf("explain stale.yaml")).text).toMatch(/What happened.*stale.*Impact/);
   const stale = await outputOf("export stale.yaml --to svg --out o");
   expect(stale.file("o/stale-seed1.svg")).toMatch(/<desc>[^<]*4(\.\d+)?s: [^<]*stale/);
@@ -59,7 +59,7 @@ test("`explain` and the figure call the read stale, and the other figure has the
   expect(failover.file("o/failover-seed1.svg")).toContain("elected leader in term 2");
 });
 
-test.each(isNightly ? NAMES : NAMES.slice(0, 1))("`view %s` serves a page", async (name) => {
+test.each(isNightly ? NAMES : NAMES.slice(0, 1))("`view %s` serves a page", slow, async (name) => {
   const child = start(["view", name, "--port", "0", "--quiet"], { cwd: folderWith({ [name]: textOf(name) }) });
   const ended = outcomeOf(child);
   try {

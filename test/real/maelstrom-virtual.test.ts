@@ -28,7 +28,7 @@ test.each([
   ["kafka", "delivered"],
   ["txn-list-append", "strictSerializable"],
   ["txn-rw-register", "strictSerializable"],
-])("%s: the correct node passes under a partition, and the broken one fails %s", async (workload, level) => {
+])("%s: the correct node passes under a partition, and the broken one fails %s", slow, async (workload, level) => {
   const correct = await virtual(`-w ${workload} --nemesis partition --availability total ${workload}`);
   expect([correct.code, correct.result.warnings]).toEqual([0, undefined]);
   const broken = await virtual(`-w ${workload} --nemesis partition ${workload} broken`);
@@ -75,7 +75,7 @@ test.each([
   ]);
 });
 
-test("a hunt shrinks a failure to a scenario that fails again", async () => {
+test("a hunt shrinks a failure to a scenario that fails again", slow, async () => {
   const cwd = emptyFolder();
   const flags = "-w unique-ids --node-count 2 --time-limit 1 --rate 5 --runs 3 --workers 1 unique-ids broken".split(
     " ",
@@ -90,15 +90,19 @@ const PYTHON = { bin: "/usr/bin/python3" };
 const SCRIPT = join(root, "test/maelstrom/nodes/node.py");
 const hasPython = process.platform === "linux" && existsSync(PYTHON.bin);
 
-test.runIf(hasPython)("a Python node has one digest for a seed, and its trace runs it only with a flag", async () => {
-  const { cwd, code, result } = await virtual(`-w unique-ids --nemesis partition,pause ${SCRIPT}`, PYTHON);
-  const again = await splitbrain(["run", result.maelstrom.scenario, "--json"], { cwd });
-  expect([code, JSON.parse(again.stdout).digest]).toEqual([0, result.digest]);
-  const broken = await virtual(`-w unique-ids ${SCRIPT} duplicates`, PYTHON);
-  expect(broken.failed).toEqual(["linearizable"]);
-  const refused = await splitbrain(["explain", broken.result.files.trace], { cwd: broken.cwd });
-  expect(refused.stdout).toMatch(/needs\s+--allow-commands/);
-});
+test.runIf(hasPython)(
+  "a Python node has one digest for a seed, and its trace runs it only with a flag",
+  slow,
+  async () => {
+    const { cwd, code, result } = await virtual(`-w unique-ids --nemesis partition,pause ${SCRIPT}`, PYTHON);
+    const again = await splitbrain(["run", result.maelstrom.scenario, "--json"], { cwd });
+    expect([code, JSON.parse(again.stdout).digest]).toEqual([0, result.digest]);
+    const broken = await virtual(`-w unique-ids ${SCRIPT} duplicates`, PYTHON);
+    expect(broken.failed).toEqual(["linearizable"]);
+    const refused = await splitbrain(["explain", broken.result.files.trace], { cwd: broken.cwd });
+    expect(refused.stdout).toMatch(/needs\s+--allow-commands/);
+  },
+);
 
 test
   .runIf(hasPython)

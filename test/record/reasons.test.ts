@@ -1,5 +1,6 @@
 /** Reports whose main fact follows from the scenario's construction. */
 import { expect, test } from "vitest";
+import { slow } from "../cases.ts";
 import { printed, resultOf } from "./reports.ts";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";
 
@@ -39,7 +40,7 @@ test.each([
     "TCP is retransmitting",
     { protocol: "etcd", duration: "20s", workload: { rate: "5/s", from: "4s", network: { loss: "40%" } } },
   ],
-])("a reason says: %s", (text, fields) => expect(reasonsOf(fields)[0]).toContain(text));
+])("a reason says: %s", slow, (text, fields) => expect(reasonsOf(fields)[0]).toContain(text));
 
 test("a client that stays with a deposed master is the reason for its errors", () => {
   const options = { "min-replicas-to-write": 1, "min-replicas-max-lag": 3, "down-after-milliseconds": 1000 };

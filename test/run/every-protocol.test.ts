@@ -7,7 +7,7 @@ import { parseScenario } from "../../sim/scenario/parse.ts";
 import { bundledContext } from "../scenario/bundled.ts";
 import { mistakesIn } from "../scenario/support.ts";
 import { testedProtocols } from "../registry.ts";
-import { isNightly } from "../cases.ts";
+import { isNightly, slow } from "../cases.ts";
 
 /** The README's fault lasts 60 s. CI shortens it, though not below the longest failover. */
 const FAULT_S = isNightly ? 60 : 20;
@@ -31,7 +31,7 @@ test.each(Object.keys(protocols))("%s accepts the README's lines in both version
   }
 });
 
-test.each(testedProtocols)("%s is ready for its clients, and outlasts the fault", (name) => {
+test.each(testedProtocols)("%s is ready for its clients, and outlasts the fault", slow, (name) => {
   const hasLeader = WITH_LEADER.includes(name);
   const scenario = parseScenario(textOf(name, hasLeader ? "primary" : "random"), bundledContext);
   const { result, history } = run(scenario, { isClientsOnly: true });

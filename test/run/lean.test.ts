@@ -6,7 +6,7 @@ import type { Registry } from "../../sim/scenario/load.ts";
 import { swarmPlan } from "../../sim/campaign/swarm/plan.ts";
 import { defineProtocol, ms } from "../../sim/protocol.ts";
 import { isChecksum } from "../../sim/run/lean.ts";
-import { isNightly, sampled } from "../cases.ts";
+import { isNightly, sampled, slow } from "../cases.ts";
 
 const outcomeOf = (plan: CampaignPlan, seed: number, lean: boolean, registry: Registry = protocols): Outcome =>
   runJob(plan, { index: 0, seed, lean }, { protocols: registry });
@@ -30,12 +30,16 @@ function expectSame(plan: CampaignPlan, seeds: number): Outcome[] {
 }
 
 describe("a lean job", () => {
-  it.each(isNightly ? Object.keys(protocols) : ["raft", "quorum-store"])("has a full job's outcome in %s", (name) => {
-    const plan = swarmPlan(name, protocols);
-    expectSame(plan, 2);
-    for (const mutant of Object.keys(protocols[name]?.mutants ?? {}).slice(0, sampled(1, 2)))
-      expectSame({ ...plan, mutant }, 1);
-  });
+  it.each(isNightly ? Object.keys(protocols) : ["raft", "quorum-store"])(
+    "has a full job's outcome in %s",
+    slow,
+    (name) => {
+      const plan = swarmPlan(name, protocols);
+      expectSame(plan, 2);
+      for (const mutant of Object.keys(protocols[name]?.mutants ?? {}).slice(0, sampled(1, 2)))
+        expectSame({ ...plan, mutant }, 1);
+    },
+  );
 
   it.each([
     ["pass", "protocol: raft\nduration: 1s\nexpect: { linearizable: true }"],

@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import { assertProperty, defineInvariant, defineProtocol, ms, run, type Invariant } from "../../sim/index.ts";
+import { slow } from "../cases.ts";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";
 
 afterEach(() => void vi.restoreAllMocks());
@@ -126,7 +127,7 @@ test("`clockOf` refuses what is not a node's state", () => {
   expect(violationsOf(wrong, [])[0]!.message).toContain("take a node's state");
 });
 
-test("a property says that its untimed walks skipped the invariant", async () => {
+test("a property says that its untimed walks skipped the invariant", slow, async () => {
   vi.spyOn(console, "warn").mockReturnValue();
   const invariants = [defineInvariant("term", (node, { now }) => now >= 0 && node.term >= 0)];
   const { notTested } = await assertProperty("raft", { invariants, runs: 1, search: "basic", walks: true });

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { afterEach, beforeEach, describe, expect, expectTypeOf, test, vi } from "vitest";
 import { defineInvariant, explore, protocols, run } from "../../sim/index.ts";
 import type { AbdShown, CrdtShown, Invariant, KafkaShown, RaftShown, Readable } from "../../sim/index.ts";
+import { slow } from "../cases.ts";
 import { read, ROOT } from "../house/source.ts";
 import { testedProtocols } from "../registry.ts";
 
@@ -192,7 +193,7 @@ describe.each([
     return [check(scenario as any, { invariants }).verdict, check({ ...scenario, protocol: variant } as any).verdict];
   }
 
-  test.each(EMPTY_LOG_CLAIMS)("finds a log's last entry with a negative position %s", (_, holds) => {
+  test.each(EMPTY_LOG_CLAIMS)("finds a log's last entry with a negative position %s", slow, (_, holds) => {
     expect(verdictsOf(run, small("raft"), holds)).toEqual(["fail", "fail"]);
     expect(verdictsOf(explore, tiny, holds)).toEqual(["fail", "fail"]);
   });

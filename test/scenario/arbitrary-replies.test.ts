@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { models, transactionModels } from "../../sim/check/index.ts";
 import { defineProtocol, run, type AnyProtocol, type Reply, type Value } from "../../sim/library.ts";
+import { slow } from "../cases.ts";
 
 const OPERATIONS: { readonly [model: string]: readonly string[] } = {
   ...Object.fromEntries(Object.entries(models).map(([name, { functions }]) => [name, functions])),
@@ -54,7 +55,7 @@ function replying(model: string, operations: readonly string[], answers: readonl
   });
 }
 
-test.each(Object.entries(OPERATIONS))("no reply makes the metrics of a %s history throw", (model, known) => {
+test.each(Object.entries(OPERATIONS))("no reply makes the metrics of a %s history throw", slow, (model, known) => {
   const operations = known.includes("txn") ? known : [...known, "custom"];
   const workload = { rate: "200/s", keys: { count: 2 }, operations: Object.fromEntries(operations.map((f) => [f, 1])) };
   fc.assert(

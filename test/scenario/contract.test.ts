@@ -1,6 +1,7 @@
 /** A protocol's contract, through the commands that a user runs. The protocols are right or wrong by construction. */
 import { expect, test } from "vitest";
 import { protocols, run, type AnyProtocol } from "../../sim/index.ts";
+import { slow } from "../cases.ts";
 import { splitbrain } from "../cli/cli.ts";
 import { folderWith } from "../cli/hunting.ts";
 
@@ -119,7 +120,7 @@ test.each([
   expect(() => runWith(fields)).toThrow(message);
 });
 
-test("a run of Raft checks that its followers apply the log", () => {
+test("a run of Raft checks that its followers apply the log", slow, () => {
   const { raft } = protocols;
   const frozen = { ...raft, replicated: (state: any) => (state.role === "leader" ? raft.replicated!(state) : {}) };
   const checks = [raft, frozen].map((protocol) => run({ protocol, duration: "3s" } as never).expectations);
@@ -132,7 +133,7 @@ test("Raft's replicas must converge after a removal", () => {
   expect(expectations).toContainEqual(expect.objectContaining({ name: "converged", verdict: "pass" }));
 });
 
-test("a scenario's hunt adds no fault that the protocol excludes", async () => {
+test("a scenario's hunt adds no fault that the protocol excludes", slow, async () => {
   const files = { "s.yaml": "protocol: ./memory.mjs\nnodes: 1\nduration: 3s\nworkload: { retry: false }\n" };
   const excluding = (without: string) => `promises: { linearizable: true }, swarm: { without: [${without}] }`;
   const args = ["s.yaml", "--runs", "10"];
@@ -145,7 +146,7 @@ test("a hunt that has nothing to check is unknown", async () => {
   expect([code, text]).toEqual([3, expect.stringContaining("Declare `promises` or `invariants`")]);
 });
 
-test("a hunt is unknown if no run decided a safety guarantee, unless the user turned it off", async () => {
+test("a hunt is unknown if no run decided a safety guarantee, unless the user turned it off", slow, async () => {
   const fields = 'promises: { serializable: true, progress: true }, swarm: { nodes: [1], without: ["crash"] }';
   const args = ["./memory.mjs", "--runs", "3"];
   const { code, text } = await hunt(fields, args);

@@ -5,7 +5,7 @@ import { InputError } from "../../sim/scenario/reading/diagnostics.ts";
 import { readTable } from "../../sim/scenario/values/tables.ts";
 import { Source } from "../../sim/scenario/reading/document.ts";
 import { documentsOf } from "../../sim/services/compose/document.ts";
-import { sampled } from "../cases.ts";
+import { sampled, slow } from "../cases.ts";
 import { mistakesIn } from "./support.ts";
 
 const head = "version: 1\nprotocol: kv\n";
@@ -90,6 +90,7 @@ describe("a text of any kind is a scenario or a table, or is refused with a sent
   // What takes time with the square of its length, or a stack as deep as it is long, does not come to an end here.
   test.each(["a: 1\n", "seed: 1\n", "[", '"', "- ", "x,", "1,5;2\n", "\n", "faults: [{ at: 1s }]\n", "\u00a0"])(
     `%j, ${LENGTH} characters of it`,
+    slow,
     (piece) => {
       const many = piece.repeat(LENGTH / piece.length);
       expect([many, `name: "${many}`, `faults: [${many}`].map(readAll)).toHaveLength(3);

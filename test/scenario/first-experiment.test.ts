@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { assertProperty, run } from "../../sim/index.ts";
 import { load } from "../../sim/scenario/load.ts";
+import { slow } from "../cases.ts";
 import { emptyFolder } from "../cli/cli.ts";
 import { runScenario } from "./running.ts";
 
@@ -98,7 +99,7 @@ test("a module's metric wins over the later built-in outages.count", () => {
   expect([own.outages?.length, own.verdict]).toEqual([2, "pass"]);
 });
 
-test("a property's hunt checks its `expect`", { timeout: 120_000 }, async () => {
+test("a property's hunt checks its `expect`", slow, async () => {
   const options = { search: "hunt", expect: { monotonicReads: true }, out: emptyFolder() } as const;
   expect((await assertProperty("abd", { ...options, runs: 2 })).checked["monotonicReads"]).toBe(2);
   await expect(assertProperty("lww-register", { ...options, runs: 20 })).rejects.toThrow("monotonicReads");

@@ -7,12 +7,12 @@ import { run } from "../../sim/index.ts";
 import { load } from "../../sim/scenario/load.ts";
 import { NEWEST_VERSION } from "../../sim/scenario/versions/defaults.ts";
 import { inNewestForm } from "../../sim/scenario/versions/newest.ts";
-import { cases } from "../cases.ts";
+import { cases, slow } from "../cases.ts";
 import { testedProtocols } from "../registry.ts";
 
 const parse = (text: string) => load({ text, file: "-", protocols });
 
-test.each(testedProtocols)("a generated scenario for %s keeps its checks", (name) => {
+test.each(testedProtocols)("a generated scenario for %s keeps its checks", slow, (name) => {
   for (let seed = 1; seed <= cases(3); seed += 1) {
     const generated = swarmScenario(swarmPlan(name, protocols), { index: 0, seed }, protocols);
     const text = inNewestForm(writeData(readData(generated.source)), parse);

@@ -6,7 +6,7 @@ import { parseScenario } from "../../sim/scenario/parse.ts";
 import type { DrawnFault } from "../../sim/scenario/random/schedule.ts";
 import { run } from "../runs.ts";
 import type { Scenario } from "../../sim/scenario/scenario.ts";
-import { dated, sampled } from "../cases.ts";
+import { dated, sampled, slow } from "../cases.ts";
 import { bundledContext } from "./bundled.ts";
 import { parse, SECOND, spanOf } from "./drawn.ts";
 import { mistakes } from "./support.ts";
@@ -57,7 +57,7 @@ describe("a scenario with a random schedule", () => {
     );
   });
 
-  it("leaves a source and a schedule from which its run can be had again", () => {
+  it("leaves a source and a schedule from which its run can be had again", slow, () => {
     fc.assert(
       fc.property(scenarios, fc.nat(), (scenario, seed) => {
         const first = run(parse(JSON.stringify(scenario), seed)).result;

@@ -8,7 +8,7 @@ import { drawSchedule, type DrawnFault, type RandomSettings } from "../../sim/sc
 import type { Scene } from "../../sim/scenario/random/victims.ts";
 import { run } from "../runs.ts";
 import { parse, SECOND, spanOf } from "./drawn.ts";
-import { sampled } from "../cases.ts";
+import { sampled, slow } from "../cases.ts";
 
 const scene: Scene = { nodes: ["n1", "n2", "n3", "n4", "n5"], zones: [], events: [], hasLeader: true, hasServiceTime: true, hasChecksum: true, haltsOnDamage: false };
 const settings: RandomSettings = {
@@ -330,7 +330,7 @@ describe("damaged disks", () => {
     }
   });
 
-  it("are drawn for Raft, and not where its nodes go on with an empty disk, nor for a protocol that does", () => {
+  it("are drawn for Raft, and not where its nodes go on with an empty disk, nor for a protocol that does", slow, () => {
     const kindsOf = (more: string): Set<string> => new Set(seeds.slice(0, 40).flatMap((seed) => (parse(`version: 1\nduration: 20s\nnodes: 3\nfaults: [{ random: {} }]\n${more}`, seed).random?.kinds ?? []).map(({ kind }) => kind)));
     expect(kindsOf("protocol: raft").has("bitrot")).toBe(true);
     expect(kindsOf("protocol: raft\noptions: { recovery: discard }").has("bitrot")).toBe(false);

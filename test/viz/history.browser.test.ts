@@ -69,7 +69,9 @@ slowBrowserTest("of a session guarantee it is said whose order of writes is whos
   await expect.poll(() => page.locator("ol.reasons li").allTextContents()).toEqual(["all other sessions: a write 1, then b write 2", "d: b write 2, then a write 1"]);
 });
 
-browserTest("what the clients saw lies on the timeline's time: it moves with the window, marks what refutes it, and a click goes to an operation and back", async (page) => {
+slowBrowserTest("what the clients saw lies on the timeline's time: it moves with the window, " +
+  "marks what refutes it, and a click goes to an operation and back",
+  async (page) => {
   await page.goto(`${base}stale/`);
   await replayDrawn(page);
   await page.keyboard.press("h");

@@ -6,12 +6,12 @@ import { BAR, layoutOf, operationAt } from "../../viz/history/layout.ts";
 import { search } from "../../viz/history/search.ts";
 import { registerHistory } from "../check/histories.ts";
 import { lostAppend } from "../check/lost-append.ts";
-import { cases } from "../cases.ts";
+import { cases, slow } from "../cases.ts";
 
 const dataOf = (operations: ReturnType<typeof operationsOf>) => historyData("test", operations, check(operations, { minimal: true }));
 
 describe("where operations stand in the picture", () => {
-  test("no two that were open together share a place, in 500 histories", () => {
+  test("no two that were open together share a place, in 500 histories", slow, () => {
     fc.assert(
       fc.property(registerHistory(14, true, 2), (operations) => {
         const layout = layoutOf(dataOf(operations), "order");
@@ -75,7 +75,7 @@ describe("what the picture says", () => {
     expect(search(data, "nothing of this")).toEqual([]);
   });
 
-  test("of more operations than a browser draws, those of the key that fails are shown, and it is said", () => {
+  test("of more operations than a browser draws, those of the key that fails are shown, and it is said", slow, () => {
     const many = Array.from({ length: 30_000 }, (_, at) => [
       { process: 0, client: "c1", type: "invoke" as const, f: "write", key: at % 2 === 0 ? "x" : "y", value: at, time: 2 * at },
       { process: 0, client: "c1", type: "ok" as const, f: "write", key: at % 2 === 0 ? "x" : "y", value: at, time: 2 * at + 1 },

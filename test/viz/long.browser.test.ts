@@ -1,7 +1,7 @@
 // @module-tag browser
 import { expect } from "vitest";
 import { readTrace } from "../../sim/trace/decode.ts";
-import { browserTest, serveViewer, slowBrowserTest } from "./browser.ts";
+import { serveViewer, slowBrowserTest } from "./browser.ts";
 import { drawn } from "./idle.ts";
 import { longRun } from "./long-run.ts";
 
@@ -37,7 +37,7 @@ slowBrowserTest(
   },
 );
 
-browserTest(
+slowBrowserTest(
   "a damaged block is named when somebody looks at it, and the rest of the run can still be read",
   async (page) => {
     const damaged = Uint8Array.from(longRun());

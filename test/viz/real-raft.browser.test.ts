@@ -5,7 +5,7 @@ import { pathToFileURL } from "node:url";
 import { expect } from "vitest";
 import { splitbrain } from "../cli/cli.ts";
 import { bash, storeProject } from "../services/commands/support.ts";
-import { browserTest } from "./browser.ts";
+import { slowBrowserTest } from "./browser.ts";
 import { replayDrawn } from "./idle.ts";
 
 /** kv-2 wins term 2 without the entry that kv-1 has committed. */
@@ -16,7 +16,7 @@ const SERVER = `term=\${HOSTNAME#kv-}; sleep 0.$term
   sleep 9`;
 
 if (process.platform === "linux")
-  browserTest("it shows the leaders, the diverging logs and the violation, in that order", async (page) => {
+  slowBrowserTest("it shows the leaders, the diverging logs and the violation, in that order", async (page) => {
     const services = { kv: { count: 2, command: bash(SERVER) } };
     const cwd = storeProject({
       "s.yaml": JSON.stringify({ version: 1, services, invariants: "raft", duration: "1s" }),

@@ -8,7 +8,7 @@ import { Rush } from "../../viz/model/navigation/rush.ts";
 import { piecesOf, readPiece } from "../../viz/model/indexing/survey.ts";
 import { readInto } from "../../viz/worker/stream.ts";
 import { longRun } from "./long-run.ts";
-import { isNightly } from "../cases.ts";
+import { isNightly, slow } from "../cases.ts";
 
 function survey(trace: Trace, by: "pieces" | "blocks"): Indexer {
   const index = new Indexer(trace);
@@ -17,7 +17,7 @@ function survey(trace: Trace, by: "pieces" | "blocks"): Indexer {
   return index;
 }
 
-test("outlines give the replay exactly what the blocks give", () => {
+test("outlines give the replay exactly what the blocks give", slow, () => {
   const trace = readTrace(longRun());
   const [outlined, whole] = [survey(trace, "pieces"), survey(trace, "blocks")];
   const [data, expected] = [outlined.finish(trace.footer), whole.finish(trace.footer)];

@@ -212,7 +212,7 @@ slowBrowserTest(
   { colorScheme: "dark" },
 );
 
-browserTest(
+slowBrowserTest(
   "on a narrow page the panels stand below each other and none is wider than it",
   async (page) => {
     await open(page, "small/");
@@ -230,7 +230,7 @@ browserTest(
   { viewport: { width: 390, height: 844 } },
 );
 
-browserTest("a trace that is cut short, and a file that is none, are named as what they are", async (page) => {
+slowBrowserTest("a trace that is cut short, and a file that is none, are named as what they are", async (page) => {
   await page.goto(`${base}cut/`);
   await expect.poll(() => page.textContent(".callout strong")).toBe("This trace is truncated");
   await page.goto(`${base}foreign/`);

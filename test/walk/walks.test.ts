@@ -206,7 +206,7 @@ test.each([
   ["stale", "converged"],
   ["correct", undefined],
   ["evicts", undefined],
-] as const)("walks of a leader whose form is %s find %s", (form, name) => {
+] as const)("walks of a leader whose form is %s find %s", slow, (form, name) => {
   const found = [1, 2, 3].flatMap((slice) => walked(slice, 1_500, meansOf(taggerOf(form))).found ?? []);
   expect(found[0]?.run.failures[0]!.name).toBe(name);
 });

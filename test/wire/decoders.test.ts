@@ -5,7 +5,7 @@ import { once } from "node:events";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { describeData } from "../../sim/wire/segments.ts";
-import { cases } from "../cases.ts";
+import { cases, slow } from "../cases.ts";
 import { clients, follow, linesOf, piecesOf, type Client, type Piece } from "./support.ts";
 
 const kafka = [
@@ -87,7 +87,7 @@ test("the size of the segments does not matter", () => {
   fc.assert(property, { numRuns: cases(20) });
 });
 
-test("damaged sessions give short lines, and no exception", () => {
+test("damaged sessions give short lines, and no exception", slow, () => {
   const byte = fc.oneof(fc.nat(255), fc.constantFrom(0, 0x7f, 0x80, 0xff));
   const edits = fc.array(fc.tuple(fc.nat(50), fc.nat(400), byte), { minLength: 1, maxLength: 30, size: "max" });
   const property = fc.property(fc.constantFrom(...clients), edits, (client, all) => {

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { bundledScenarios } from "../../sim/scenario/bundled.ts";
+import { slow } from "../cases.ts";
 import { buildGarbled } from "./garble.ts";
 import * as plain from "./probe.ts";
 
@@ -53,7 +54,7 @@ expect: { linearizable: false }`),
   "a protocol's own wording": bundledScenarios["experiments/kafka-isr-shrink"]!,
 };
 
-test.each(Object.entries(scenarios))("%s has the same verdicts, steps and panels", (_, source) =>
+test.each(Object.entries(scenarios))("%s has the same verdicts, steps and panels", slow, (_, source) =>
   expectSame((program) => program.replayOf(program.traceOf(source))),
 );
 
@@ -63,7 +64,7 @@ test("a wrong scenario has the same errors and replacements", () =>
 test("statements and lock waits make the same rows", () => expectSame((program) => program.lockWaitRows()));
 
 // Three replicas differ at first and two in the end, so the failure's sentence changes while it shrinks.
-test("a failure shrinks to the same scenario, in as many attempts", () => {
+test("a failure shrinks to the same scenario, in as many attempts", slow, () => {
   const source = scenario(`protocol: lww-register
 nodes: 3
 duration: 3s

@@ -3,7 +3,7 @@ import { ms } from "../../sim/kernel/time.ts";
 import { protocols, run as runScenario } from "../../sim/library.ts";
 import type { Invariant } from "../../sim/protocol.ts";
 import { build, puppet, run, type Act } from "./build.ts";
-import { slowCases } from "../cases.ts";
+import { slow, slowCases } from "../cases.ts";
 
 const acts: Act[] = [
   (state) => (state.x = 1),
@@ -86,6 +86,7 @@ test("a copy of the world skips what its original skips, also when a named field
 
 test.each([["quorum-off-by-one", 3], ...slowCases(["no-up-to-date-check", 1])])(
   "Raft's invariants report the same of %s as without their fields",
+  slow,
   (mutant, seed) => {
     const raft = protocols["raft"]!;
     const unfiltered = { ...raft, invariants: (raft.invariants ?? []).map((one) => ({ ...one, fields: [] })) };

@@ -9,6 +9,7 @@ import { seconds, us } from "../../sim/kernel/time.ts";
 import type { TraceEvent, TraceSink } from "../../sim/trace/event.ts";
 import type { CpuConfig } from "../../sim/world/config.ts";
 import { World } from "../../sim/world/world.ts";
+import { slow } from "../cases.ts";
 import { config, constant, puppet } from "./build.ts";
 
 /** Arrivals a second. */
@@ -127,19 +128,19 @@ describe("M/M/1/K: what finds the system full is shed (Kleinrock §3.6)", () => 
   /** (1 - ρ) ρ^K / (1 - ρ^(K+1)) */
   const blocked = (rho: number, k: number): number => ((1 - rho) * rho ** k) / (1 - rho ** (k + 1));
 
-  test("ρ = 0.8, K = 5, one of them served: 8.88 % are shed", () => {
+  test("ρ = 0.8, K = 5, one of them served: 8.88 % are shed", slow, () => {
     expect(blocked(0.8, 5)).toBeCloseTo(0.0888, 4);
     const run = queue(2, 300_000, us(800), { cores: 1, inbox: 4 });
     near(run.shed / run.requests, blocked(0.8, 5));
   });
 
-  test("ρ = 1.5, K = 3: overloaded, 41.5 % are shed", () => {
+  test("ρ = 1.5, K = 3: overloaded, 41.5 % are shed", slow, () => {
     expect(blocked(1.5, 3)).toBeCloseTo(0.4154, 4);
     const run = queue(3, 100_000, us(1_500), { cores: 1, inbox: 2 });
     near(run.shed / run.requests, blocked(1.5, 3));
   });
 
-  test("no place to wait, three cores, a load of 2: Erlang's B sheds 21.05 % (§3.7)", () => {
+  test("no place to wait, three cores, a load of 2: Erlang's B sheds 21.05 % (§3.7)", slow, () => {
     const run = queue(4, 100_000, us(2_000), { cores: 3, inbox: 0 });
     near(run.shed / run.requests, 2 ** 3 / factorial(3) / [0, 1, 2, 3].reduce((sum, k) => sum + 2 ** k / factorial(k), 0));
   });

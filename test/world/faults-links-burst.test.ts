@@ -6,6 +6,7 @@ import { ms, seconds, us } from "../../sim/kernel/time.ts";
 import type { FaultConfig } from "../../sim/world/config.ts";
 import type { Passage } from "../../sim/world/network/network.ts";
 import { suffer, suffered, type Suffered } from "../../sim/world/network/troubles.ts";
+import { slow } from "../cases.ts";
 import { build, constant, fault, note, puppet, run, sel, uniform, type Act } from "./build.ts";
 
 const exponential = (mean: number): Distribution => ({ type: "exponential", mean });
@@ -44,7 +45,7 @@ describe("Gilbert and Elliott's link", () => {
     ["constant states, loss 50%", constant(ms(7)), constant(ms(3)), 0.5, 0.15],
   ];
   for (const [what, good, bad, loss, expected] of cases) {
-    test(`${what}: in the long run ${expected * 100}% are lost, loss × E[bad] / (E[good] + E[bad])`, () => {
+    test(`${what}: in the long run ${expected * 100}% are lost, loss × E[bad] / (E[good] + E[bad])`, slow, () => {
       // About 4,000 cycles or more: the standard error of the share is under 2.2% of it.
       expect(Math.abs(shareOf(fates(good, bad, loss, us(1700), 260_000)) / expected - 1)).toBeLessThan(0.08);
     });

@@ -5,6 +5,7 @@ import { swarmPlan, swarmScenario } from "../../sim/campaign/swarm/plan.ts";
 import { setupOf } from "../../sim/explore/setup.ts";
 import type { AnyProtocol } from "../../sim/protocol.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
+import { slow } from "../cases.ts";
 import { startRun } from "../runs.ts";
 
 /** A node broadcasts each value that a client writes to it, and records the broadcasts that it receives. */
@@ -154,7 +155,7 @@ test("explore refuses twins rather than leaving them out", () => {
   expect(() => setupOf(parse({ faults: [twin] }))).toThrow("does not model the fault `twin`");
 });
 
-test("hunts generate at most f twins, and none for a protocol that does not tolerate them", () => {
+test("hunts generate at most f twins, and none for a protocol that does not tolerate them", slow, () => {
   const clusters = (name: string): string[] => {
     const plan = swarmPlan(name, protocols);
     const worlds = Array.from(

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { ms } from "../../sim/kernel/time.ts";
 import { applyChange, type Shown } from "../../sim/trace/change.ts";
 import { Fingerprint } from "../../sim/world/observe/fingerprint.ts";
+import { slow } from "../cases.ts";
 import { build, fault, puppet, run, type Act } from "./build.ts";
 
 const at = (...acts: Act[]): [number, Act][] => acts.map((act, index) => [ms(10 * (index + 1)), act]);
@@ -58,7 +59,7 @@ test("it shows in a large state as well, and whether or not the world was copied
   }
 });
 
-test("a large record is shown, saved, restored and compared as a small one is", () => {
+test("a large record is shown, saved, restored and compared as a small one is", slow, () => {
   const keys = 300;
   const write: Act = (state, ctx) => {
     for (let at = 0; at < 5; at += 1) state.values[`k${(state.next * 7) % keys}`] = state.next++;

@@ -3,6 +3,7 @@ import { protocols } from "../../protocols/index.ts";
 import { scenarioFrom } from "../../sim/campaign/shrink/candidate.ts";
 import { withPins, writeData } from "../../sim/campaign/shrink/data.ts";
 import { record } from "../../sim/campaign/shrink/observe.ts";
+import { slow } from "../cases.ts";
 import { run } from "../runs.ts";
 import type { TraceEvent } from "../../sim/trace/event.ts";
 
@@ -57,30 +58,34 @@ describe("pinned timing", () => {
     });
   });
 
-  it.each(["raft", "quorum-store"])("recorded from a run of %s, makes another seed repeat that run", (protocol) => {
-    const script = [1, 2, 3, 4].map((nth) => ({
-      at: `${300 + 40 * nth}ms`,
-      client: "c1",
-      [nth % 2 ? "write" : "read"]: "k1",
-    }));
-    const network = { latency: "1ms..20ms", loss: "10%", duplicate: "10%" };
-    const data = {
-      version: 1,
-      protocol,
-      nodes: 3,
-      seed: 1,
-      duration: "800ms",
-      network,
-      disk: { sync: "1ms..5ms" },
-      workload: { clients: 1, script },
-    };
-    const pinned = withPins({ ...data, seed: 2 }, record(data, protocols).pins(false));
-    const digestOf = (candidate: typeof pinned | string): string =>
-      run(scenarioFrom(candidate, protocols)).result.digest;
-    expect(eventsOf({ ...data, seed: 2 })).not.toEqual(eventsOf(data));
-    expect(eventsOf(pinned)).toEqual(eventsOf(data));
-    expect(digestOf(writeData(pinned))).toBe(digestOf(pinned));
-  });
+  it.each(["raft", "quorum-store"])(
+    "recorded from a run of %s, makes another seed repeat that run",
+    slow,
+    (protocol) => {
+      const script = [1, 2, 3, 4].map((nth) => ({
+        at: `${300 + 40 * nth}ms`,
+        client: "c1",
+        [nth % 2 ? "write" : "read"]: "k1",
+      }));
+      const network = { latency: "1ms..20ms", loss: "10%", duplicate: "10%" };
+      const data = {
+        version: 1,
+        protocol,
+        nodes: 3,
+        seed: 1,
+        duration: "800ms",
+        network,
+        disk: { sync: "1ms..5ms" },
+        workload: { clients: 1, script },
+      };
+      const pinned = withPins({ ...data, seed: 2 }, record(data, protocols).pins(false));
+      const digestOf = (candidate: typeof pinned | string): string =>
+        run(scenarioFrom(candidate, protocols)).result.digest;
+      expect(eventsOf({ ...data, seed: 2 })).not.toEqual(eventsOf(data));
+      expect(eventsOf(pinned)).toEqual(eventsOf(data));
+      expect(digestOf(writeData(pinned))).toBe(digestOf(pinned));
+    },
+  );
 
   it.each([
     [{ ...request, takes: "1ms", to: "n7" }, "there is no node or client `n7`"],

@@ -14,7 +14,7 @@ import type { AnyProtocol, Invariant } from "../../../sim/protocol.ts";
 import { isLevel } from "../../../sim/scenario/format/index.ts";
 import { load } from "../../../sim/scenario/load.ts";
 import { promisesUnder } from "../../../sim/scenario/contract/guarantees.ts";
-import { isNightly } from "../../cases.ts";
+import { isNightly, slow } from "../../cases.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { folderWith, moduleWith } from "../../cli/hunting.ts";
 import { HOLDS } from "../../checks.ts";
@@ -44,7 +44,7 @@ function recording(invariant: Invariant, called: Set<string>): Invariant {
 
 const names = isNightly ? Object.keys(protocols) : ["raft", "crdt-or-set", "outbox"];
 
-test.each(names)("every caller evaluates or reports each check of %s", async (name) => {
+test.each(names)("every caller evaluates or reports each check of %s", slow, async (name) => {
   const called = new Set<string>();
   const spy = { name: "spy", summary: "Looks at the end.", begin: () => ({}), onEnd: () => undefined };
   const invariants = [...(protocols[name]!.invariants ?? []), spy].map((one) => recording(one, called));
@@ -90,34 +90,40 @@ test.each(names)("every caller evaluates or reports each check of %s", async (na
   for (const one of unchecked) expect(notTested.find((line) => line.startsWith("guarantees"))).toContain(one);
 });
 
-test.each(names)("a check of %s that is called and cannot fail is reported, and one that can is not", async (name) => {
-  printed();
-  const protocol = protocols[name]!;
-  let calls = 0;
-  const checking = (check: string, isBroken: (boots: number) => boolean): Invariant => ({
-    name: check,
-    summary: "",
-    begin: () => new Map(),
-    onChange(states, node, view) {
-      calls += 1;
-      // A run calls this only after a change or a boot, so only a damaged one repeats a state.
-      const state = JSON.stringify([view.incarnation(node), view.shown(node)]);
-      const isRepeated = states.get(node) === state && view.before(node) !== view.shown(node);
-      states.set(node, state);
-      return isRepeated && isBroken(view.incarnation(node)) ? { message: "no change", nodes: [node] } : undefined;
-    },
-  });
-  const own = [checking("able", (boots) => boots > 0), checking("unable", (boots) => boots < 0)];
-  const variant = { ...protocol, invariants: [...(protocol.invariants ?? []), ...own] };
-  // Only a pass is probed, and Kafka completes no operation in its first 300 ms.
-  const duration = name === "kafka" ? "1500ms" : "300ms";
-  const { remarks = [] } = run(
-    { version: 1, protocol: variant, duration, expect: { invariants: true } },
-    { probe: true },
-  );
-  expect(calls).toBeGreaterThan(0);
-  expect(remarks.filter(({ kind }) => kind === "checks.cannotFail").map(({ subject }) => subject)).toEqual(["unable"]);
-});
+test.each(names)(
+  "a check of %s that is called and cannot fail is reported, and one that can is not",
+  slow,
+  async (name) => {
+    printed();
+    const protocol = protocols[name]!;
+    let calls = 0;
+    const checking = (check: string, isBroken: (boots: number) => boolean): Invariant => ({
+      name: check,
+      summary: "",
+      begin: () => new Map(),
+      onChange(states, node, view) {
+        calls += 1;
+        // A run calls this only after a change or a boot, so only a damaged one repeats a state.
+        const state = JSON.stringify([view.incarnation(node), view.shown(node)]);
+        const isRepeated = states.get(node) === state && view.before(node) !== view.shown(node);
+        states.set(node, state);
+        return isRepeated && isBroken(view.incarnation(node)) ? { message: "no change", nodes: [node] } : undefined;
+      },
+    });
+    const own = [checking("able", (boots) => boots > 0), checking("unable", (boots) => boots < 0)];
+    const variant = { ...protocol, invariants: [...(protocol.invariants ?? []), ...own] };
+    // Only a pass is probed, and Kafka completes no operation in its first 300 ms.
+    const duration = name === "kafka" ? "1500ms" : "300ms";
+    const { remarks = [] } = run(
+      { version: 1, protocol: variant, duration, expect: { invariants: true } },
+      { probe: true },
+    );
+    expect(calls).toBeGreaterThan(0);
+    expect(remarks.filter(({ kind }) => kind === "checks.cannotFail").map(({ subject }) => subject)).toEqual([
+      "unable",
+    ]);
+  },
+);
 
 const islands: AnyProtocol = {
   name: "islands",

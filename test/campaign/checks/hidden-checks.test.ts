@@ -1,7 +1,7 @@
 /** Broken modules that pass because a check is left out. Every caller must name that check. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { verify } from "../../../sim/verify.ts";
-import { isNightly } from "../../cases.ts";
+import { isNightly, slow } from "../../cases.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { folderWith } from "../../cli/hunting.ts";
 import { INVARIANT_THAT_HOLDS } from "../../checks.ts";
@@ -67,6 +67,7 @@ const DESIGN = ["--set", "experiment={ vary: { nodes: [1, 2] }, minimize: latenc
 
 test.each(isNightly ? CASES : CASES.slice(0, 2))(
   "every caller names %s (%#)",
+  slow,
   async (name, isInVerdict, body, settings) => {
     const output = commandsFor(body, settings);
     const named = new RegExp(isInVerdict ? `PASS.*but .*${name}\` was never checked` : `Not tested: .*${name}`);
@@ -118,6 +119,7 @@ test("verify continues a run that is too short for `onEnd`, and fails it", async
 
 test.each([["onChange() {}, onEvent: { won: breach }", { runs: 2, workers: 1 }, "skipped onEvent.won of guard"]])(
   "verify prints that it left out a hook of { %s }",
+  slow,
   async (hooks, options, gap) => {
     const scenario = "version: 1\nprotocol: ./p.js\nduration: 2s\nworkload: { rate: 20/s }\n";
     const out = folderWith({ "p.js": moduleOf(`watched({ ${hooks} })`), "s.yaml": scenario });

@@ -1,7 +1,7 @@
 /** A law over the registry: a hunt never passes what `run` fails. The nightly tries every protocol. */
 import { expect, test } from "vitest";
 import { protocols as registry } from "../../../protocols/index.ts";
-import { dated, isNightly } from "../../cases.ts";
+import { dated, isNightly, slow } from "../../cases.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { folderWith } from "../../cli/hunting.ts";
 
@@ -21,7 +21,7 @@ async function exitCodes(protocol: string, settings: object, huntFlags: readonly
 /** Every run breaks this limit, and a hunt skips it under its own faults. */
 const BROKEN_LIMIT = { expect: { "messages.sent": "> 1000000000" } };
 
-test.each(protocols)("a hunt of %s fails on a limit that the scenario breaks as written", async (protocol) => {
+test.each(protocols)("a hunt of %s fails on a limit that the scenario breaks as written", slow, async (protocol) => {
   expect(await exitCodes(protocol, BROKEN_LIMIT)).toEqual({ run: 1, hunt: 1 });
 });
 
@@ -36,7 +36,7 @@ const ISOLATED = {
   faults: [{ at: "1500ms", for: "1s", isolate: "random" }],
 };
 
-test("a hunt fails on the mutants that `run` catches", { timeout: 600_000 }, async () => {
+test("a hunt fails on the mutants that `run` catches", { ...slow, timeout: 600_000 }, async () => {
   let caught = 0;
   for (const protocol of isNightly ? protocols : ["chain"]) {
     const mutants = Object.keys(registry[protocol]!.mutants ?? {});

@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
 import { swarmPlan, swarmScenario } from "../../../sim/campaign/swarm/plan.ts";
+import { slow } from "../../cases.ts";
 import { electorOf } from "../../walk/elector.ts";
 import { taggerOf } from "../../walk/tagger.ts";
 
@@ -35,6 +36,7 @@ test("a follower that stays behind its leader fails", () => {
 
 test.each([taggerOf("evicts"), electorOf("removes")])(
   "a node that the $name removed may stay behind, if the protocol declares it removed",
+  slow,
   (protocol) => {
     expect(failuresOf(protocol)).toEqual([]);
     expect(failuresOf({ ...protocol, live: undefined })).toContain("converged");

@@ -1,6 +1,6 @@
 /** Broken modules whose check is declared where a run does not look, or is dropped only by the additional runs. */
 import { expect, test } from "vitest";
-import { isNightly } from "../../cases.ts";
+import { isNightly, slow } from "../../cases.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { folderWith } from "../../cli/hunting.ts";
 
@@ -98,6 +98,10 @@ const CASES: [RegExp, string, string[]?][] = [
   [/Partly checked: skipped evictions.count in the walks/, "detector", ["./p.js", "--seed", "32", "--no-long-faults"]],
 ];
 
-test.each(isNightly ? CASES : CASES.slice(0, 8))("a hunt reports %s", async (report, body, flags = ["s.yaml"]) => {
-  expect(await hunted(body, ...flags)).toMatch(report);
-});
+test.each(isNightly ? CASES : CASES.slice(0, 8))(
+  "a hunt reports %s",
+  slow,
+  async (report, body, flags = ["s.yaml"]) => {
+    expect(await hunted(body, ...flags)).toMatch(report);
+  },
+);

@@ -12,6 +12,7 @@ const writes = { operations: { write: 100 }, arrivals: "regular", timeout: "5s",
 
 test.each(twenty.slice(0, sampled(5, 20)))(
   "the winners of random placement problem %i agree with arithmetic",
+  slow,
   async (seed) => {
     const stream = new Streams(seed).get("problem");
     const pick = (count: number): string[] =>
@@ -73,6 +74,7 @@ test("identical designs tie in at least 18 of 20 trials", { ...slow, timeout: 12
 
 test.each([{ availability: "> 99%" }, { invariants: true }])(
   "a majority in one region does not survive it, with %j",
+  slow,
   async (constraints) => {
     const cells = {
       near: { nodes: { "eu-west-1": 2, "eu-west-2": 1 } },

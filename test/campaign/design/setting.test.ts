@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { slow } from "../../cases.ts";
 import { planned, search } from "./search.ts";
 
 const abd = { version: 1, protocol: "abd", duration: "1s", workload: { rate: "5/s", arrivals: "regular" } };
@@ -19,7 +20,7 @@ test("the highest duration within a limit wins, however small its lead", async (
   expect(answer).toMatch(/The next best is \S+ 10ms\./);
 });
 
-test("a winner that lost no write is not presented as durable", async () => {
+test("a winner that lost no write is not presented as durable", slow, async () => {
   const file = { ...abd, duration: "3s", workload: { rate: "5/s", until: "1s", final: { after: "500ms" } } };
   const experiment = { repeat: 1, minimize: "nodes", vary: { nodes: [3] } };
   const answerFor = async (protocol: string) =>

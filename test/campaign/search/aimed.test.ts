@@ -31,35 +31,27 @@ async function hunt(cwd: string, ...words: string[]): Promise<HuntResult> {
   return JSON.parse((await splitbrain(["hunt", ...words, "--workers", "1", "--json"], { cwd })).stdout);
 }
 
-test.each(["scheduler", "lock"])(
-  "%s.ts is found and shrunk, and its fix passes the file",
-  async (bug) => {
-    const { cwd, fix } = projectWith(bug);
-    const { failures } = await hunt(cwd, "./model.ts", "--runs", "60");
-    const file = failures[0]!.scenario!;
-    expect(readFileSync(join(cwd, file), "utf8").match(/^ +- \{ at:/gm)!.length).toBeLessThanOrEqual(8);
-    expect((await splitbrain(["run", file, "--no-trace"], { cwd })).code).toBe(1);
+test.each(["scheduler", "lock"])("%s.ts is found and shrunk, and its fix passes the file", slow, async (bug) => {
+  const { cwd, fix } = projectWith(bug);
+  const { failures } = await hunt(cwd, "./model.ts", "--runs", "60");
+  const file = failures[0]!.scenario!;
+  expect(readFileSync(join(cwd, file), "utf8").match(/^ +- \{ at:/gm)!.length).toBeLessThanOrEqual(8);
+  expect((await splitbrain(["run", file, "--no-trace"], { cwd })).code).toBe(1);
 
-    fix();
-    expect((await splitbrain(["run", file, "--no-trace"], { cwd })).code).toBe(0);
-  },
-  120_000,
-);
+  fix();
+  expect((await splitbrain(["run", file, "--no-trace"], { cwd })).code).toBe(0);
+});
 
 test.each([
   ["heartbeat", "a follower that forgets what it acknowledged"],
   ["two-outages", "the longest outages of two nodes in a row"],
-])(
-  "%s.ts is found: it needs %s",
-  async (bug) => {
-    const { cwd, fix } = projectWith(bug);
-    const { failures } = await hunt(cwd, "./model.ts", "--runs", "40");
+])("%s.ts is found: it needs %s", slow, async (bug) => {
+  const { cwd, fix } = projectWith(bug);
+  const { failures } = await hunt(cwd, "./model.ts", "--runs", "40");
 
-    fix();
-    expect((await splitbrain(["run", failures[0]!.scenario!, "--no-trace"], { cwd })).code).toBe(0);
-  },
-  120_000,
-);
+  fix();
+  expect((await splitbrain(["run", failures[0]!.scenario!, "--no-trace"], { cwd })).code).toBe(0);
+});
 
 test("a scenario's hunt takes aimed walks, or says which setting rules them out", async () => {
   const { cwd } = projectWith("scheduler");

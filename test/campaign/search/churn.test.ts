@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { scenarioOf } from "../../../sim/campaign/jobs/scenario.ts";
 import { swarmPlan } from "../../../sim/campaign/swarm/plan.ts";
+import { slow } from "../../cases.ts";
 
 const msOf = (text = "0s"): number => parseFloat(text) * (text.endsWith("us") ? 0.001 : text.endsWith("ms") ? 1 : 1000);
 const endOf = ({ at, for: length, between }: any): number => (between ? msOf(between[1]) : msOf(at) + msOf(length));
@@ -38,7 +39,7 @@ it("leaves the clients idle before some final power losses", () => {
   for (const { workload } of staged) expect(workload.rate.findLast((stage: any) => stage.for).rate).toBe("0/s");
 });
 
-it("uses no fault that the declaration rules out", () => {
+it("uses no fault that the declaration rules out", slow, () => {
   const unflushed = generated("kafka", 25).filter(({ options }) => options.flushMessages !== 1);
   // The declaration's own action crashes one broker by name, and says what its disk loses.
   const crashes = unflushed.flatMap(({ faults }) => faults.filter((fault: any) => fault.crash && !fault.lose));

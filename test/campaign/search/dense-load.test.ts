@@ -10,6 +10,7 @@ import { denseLoad } from "../../../sim/campaign/search/ranges/dense-load.ts";
 import { runProposal } from "../../../sim/campaign/search/run-proposal.ts";
 import { swarmPlan } from "../../../sim/campaign/swarm/plan.ts";
 import { ms, type AnyProtocol, type Swarm } from "../../../sim/protocol.ts";
+import { slow } from "../../cases.ts";
 
 interface Cell {
   readonly origin: string;
@@ -76,12 +77,12 @@ function underDenseLoad(seed: SeedContext) {
   return { first, confirmed: confirmUnderLoad(seed, first) };
 }
 
-test("it finds a write that gossip skips for good", () => {
+test("it finds a write that gossip skips for good", slow, () => {
   const { kind, failures } = underDenseLoad(runsOf(gossip(true, Infinity))).confirmed;
   expect([kind, failures.map(({ name, symptom }) => [name, symptom])]).toEqual(["fail", [["converged", "diverged"]]]);
 });
 
-test("a correct gossip with 20 cells in a message misses its deadline, and passes", () => {
+test("a correct gossip with 20 cells in a message misses its deadline, and passes", slow, () => {
   const { first, confirmed } = underDenseLoad(runsOf(gossip(false, 20)));
   expect([first.kind, confirmed.kind]).toEqual(["fail", "pass"]);
   expect(confirmed.covered).toContain("additional denseLoad");
@@ -116,7 +117,7 @@ test("a backlog excuses an invariant's `onEnd`, with a gap, and not its other ho
   expect(withHooks({ onChange: violation, onEnd: () => undefined }).confirmed.kind).toBe("fail");
 });
 
-test("a job goes on to its walks after a dense run that shows only an overload", () => {
+test("a job goes on to its walks after a dense run that shows only an overload", slow, () => {
   // Only the dense load has so many keys.
   const onEnd = (_: unknown, view: any) =>
     view.shown("n1").keys > 100 ? { message: "backlog", nodes: [] } : undefined;

@@ -6,6 +6,7 @@ import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
 import { swarmPlan, swarmScenario } from "../../../sim/campaign/swarm/plan.ts";
 import { effectOf } from "../../../sim/campaign/checks/gap-effects.ts";
 import { assertProperty, defineProtocol, seconds, type Request } from "../../../sim/index.ts";
+import { slow } from "../../cases.ts";
 import { emptyFolder } from "../../cli/cli.ts";
 import { HOLDS } from "../../checks.ts";
 
@@ -24,13 +25,14 @@ const echo = defineProtocol({
 
 test.each([{}, { decidesOnce: true }, { without: ["retries", "hedging"] }])(
   "a protocol with one operation has `progress` checked in most runs, with the declaration %j",
+  slow,
   async (swarm) => {
     const { checked } = await assertProperty({ ...echo, swarm } as never, { ...quick(), runs: 24 });
     expect(checked["progress"]).toBeGreaterThan(12);
   },
 );
 
-test("a stall fails the hunt of a protocol whose clients never retry", async () => {
+test("a stall fails the hunt of a protocol whose clients never retry", slow, async () => {
   const stallsAfterRestart = defineProtocol<{ isStalled: boolean }, never, never>({
     name: "stalls",
     model: "echo",
@@ -51,7 +53,7 @@ const withLiveness = Object.keys(protocols).filter((name) =>
   Object.keys(protocols[name]!.promises ?? {}).some(isLiveness),
 );
 
-test.each(withLiveness)("at least half of %s's first 100 scenarios check each liveness guarantee", (name) => {
+test.each(withLiveness)("at least half of %s's first 100 scenarios check each liveness guarantee", slow, (name) => {
   const plan = swarmPlan(name, protocols);
   const skipped = Array.from({ length: 100 }, (_, index) => {
     const { generated } = swarmScenario(plan, { index, seed: index + 1 }, protocols);
@@ -63,7 +65,7 @@ test.each(withLiveness)("at least half of %s's first 100 scenarios check each li
   }
 });
 
-test("work-queue has `delivered` checked in at least half of its runs", async () => {
+test("work-queue has `delivered` checked in at least half of its runs", slow, async () => {
   const { checked } = await assertProperty("work-queue", { ...quick(), runs: 20 });
   expect(checked["delivered"]).toBeGreaterThanOrEqual(10);
 });

@@ -131,7 +131,7 @@ it("the five consensus protocols declare what they tolerate", () => {
 });
 
 describe.each(tolerant)("%s", (protocol) => {
-  it("guarantees progress with one of four nodes down, but not with two", () => {
+  it("guarantees progress with one of four nodes down, but not with two", slow, () => {
     const checks = (crash: string[]): boolean => {
       const { notAsked = [] } = run({ protocol, nodes: 4, workload: { rate: "8/s" }, faults: [{ at: "1s", crash }] });
       return !notAsked.some(({ name, kind }) => name === "progress" && kind === "tolerance");

@@ -55,6 +55,7 @@ async function roster(): Promise<{ protocol: AnyProtocol; out: string }> {
 
 test.each(["./roster.mjs", ...slowCases("s.yaml")])(
   "a hunt of %s fails on an eviction bug, unless it leaves out long faults",
+  slow,
   async (name) => {
     const cwd = folder();
     const { result } = await huntJson([name, "--runs", "4"], cwd);
@@ -85,7 +86,7 @@ test.each([
   "[{ at: 1s, for: 2s, isolate: n1 }]",
   "[{ at: 1s, isolate: n1 }, { at: 5s, heal: all }]",
   "[{ random: { kinds: [partition], nodes: [n1, n2] } }]",
-])("a hunt outlasts the timer in a scenario with the faults %s", async (faults) => {
+])("a hunt outlasts the timer in a scenario with the faults %s", slow, async (faults) => {
   expect(await huntOf(ROSTER, `faults: ${faults}`)).toEqual({
     code: 1,
     text: expect.stringContaining("`evict` (30s)"),
@@ -103,7 +104,7 @@ const suspecting = (evictNs: number): string =>
     `suspect: (_, ctx, peer) => ctx.setTimer("evict", ${evictNs}, peer), evict: (`,
   );
 
-test("a timer that starts when another expires is outlasted, or named", async () => {
+test("a timer that starts when another expires is outlasted, or named", slow, async () => {
   expect(await huntOf(suspecting(20e9), "")).toEqual({
     code: 1,
     text: expect.stringContaining("`evict` (20s, set after 30s)"),
@@ -189,7 +190,7 @@ test.each(["kafka", "workflow"])("hunts of %s have long faults, and pass them", 
   expect([...Array(48).keys()].some(hasLongFault)).toBe(true);
 });
 
-test("a property finds it by default or with faultLength, and not with longFaults: false", async () => {
+test("a property finds it by default or with faultLength, and not with longFaults: false", slow, async () => {
   const { protocol, out } = await roster();
   const options = { out, runs: 8, walks: false };
   await expect(assertProperty(protocol, options)).rejects.toThrow("handlers return");

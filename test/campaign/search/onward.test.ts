@@ -4,6 +4,7 @@ import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import type { HuntResult } from "../../../sim/app/hunt/result.ts";
+import { slow } from "../../cases.ts";
 import { emptyFolder, splitbrain } from "../../cli/cli.ts";
 
 /** One node grants a lease for 100 ms. Its timer ends the lease, and `EARLY` makes that timer too short. */
@@ -67,13 +68,13 @@ test("a failure has the written steps, and then only the steps that it needs", a
   expect((await splitbrain(["run", file, "--no-trace"], { cwd })).code).toBe(1);
 }, 60_000);
 
-test("no walk fires a timer early, so a lease of the right length passes", async () => {
+test("no walk fires a timer early, so a lease of the right length passes", slow, async () => {
   const cwd = projectWith({
     "lease.ts": leaseWithout().replace("EARLY = true", "EARLY = false"),
     "granted.yaml": GRANTED,
   });
   expect((await hunt(cwd, "granted.yaml", 2)).verdict).toBe("pass");
-}, 60_000);
+});
 
 test("a protocol that assumes prompt messages is refused, with the reason", async () => {
   const cwd = projectWith({ "lease.ts": leaseWithout("slow"), "granted.yaml": GRANTED });
@@ -107,7 +108,7 @@ workload: { retry: false, script: [{ at: 1s, client: c1, write: rare }] }
 expect: { linearizable: true }
 `;
 
-test("aimed walks go on after a script, whose own runs have no read that could fail", async () => {
+test("aimed walks go on after a script, whose own runs have no read that could fail", slow, async () => {
   const cwd = projectWith({ "store.ts": STORE, "written.yaml": WRITTEN });
   const { failures } = await hunt(cwd, "written.yaml", 20);
   const file = failures[0]!.scenario!;
@@ -121,4 +122,4 @@ test("aimed walks go on after a script, whose own runs have no read that could f
 
   writeFileSync(join(cwd, "store.ts"), STORE.replace('if (request.key !== "rare") ', ""));
   expect((await hunt(cwd, "written.yaml", 10)).verdict).toBe("pass");
-}, 60_000);
+});

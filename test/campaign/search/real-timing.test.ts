@@ -14,6 +14,7 @@ import { assertProperty, ms, run } from "../../../sim/index.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
 import { isChecksum } from "../../../sim/run/lean.ts";
 import { promisesUnder } from "../../../sim/scenario/contract/guarantees.ts";
+import { slow } from "../../cases.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { folderWith } from "../../cli/hunting.ts";
 import { INVARIANT_THAT_HOLDS } from "../../checks.ts";
@@ -70,7 +71,7 @@ test("a property prints a lead, and returns it as a warning", async () => {
   expect(console.warn).toHaveBeenCalledWith(expect.stringContaining(file));
 });
 
-test("a bug that needs a delay of 5 s fails with the default timing", async () => {
+test("a bug that needs a delay of 5 s fails with the default timing", slow, async () => {
   const { protocol, out } = await moduleOf(tokens("ctx.now"));
   const { message } = await assertProperty(protocol, { search: "basic", runs: 8, seed: 501, out }).catch(
     (error) => error,
@@ -111,8 +112,8 @@ test("no bundled protocol has leads", () => {
 test("a variant's slower defaults extend an inherited deadline as options do, and not its own", () => {
   const raft: AnyProtocol = bundled["raft"]!;
   const electionTimeout = [ms(5_000), ms(10_000)];
-  const slow = { type: "durationRange", default: electionTimeout };
-  const variant = { ...raft, options: { ...raft.options, electionTimeout: slow } } as AnyProtocol;
+  const longer = { type: "durationRange", default: electionTimeout };
+  const variant = { ...raft, options: { ...raft.options, electionTimeout: longer } } as AnyProtocol;
   expect(promisesUnder(variant, {})).toEqual(promisesUnder(raft, { electionTimeout }));
   expect(promisesUnder(variant, {})).not.toEqual(promisesUnder(raft, {}));
   const progress = { within: "25s" };
@@ -153,7 +154,7 @@ const announcer = (periodMs: number, rounds: number, deadline = 5): AnyProtocol 
   },
 });
 
-test.each([30_000, 3_600_000])("a period of %i ms is waited for, and outlasted", (periodMs) => {
+test.each([30_000, 3_600_000])("a period of %i ms is waited for, and outlasted", slow, (periodMs) => {
   expect(run({ version: 2, protocol: announcer(periodMs, 1e9) })).toMatchObject({ verdict: "pass" });
   const fails = (rounds: number): boolean => {
     const protocols = { announcer: announcer(periodMs, rounds) };

@@ -8,6 +8,7 @@ import { swarmPlan, swarmScenario } from "../../../sim/campaign/swarm/plan.ts";
 import { scaledTogether } from "../../../sim/campaign/timing/affordable.ts";
 import { assertProperty, ms, scenarios, withMutant } from "../../../sim/index.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
+import { slow } from "../../cases.ts";
 import { emptyFolder } from "../../cli/cli.ts";
 import { HOLDS } from "../../checks.ts";
 
@@ -88,7 +89,7 @@ test("`scenarios` keeps the ratios between a protocol's durations", () => {
   for (const options of written) expect(paces).toContainEqual(options);
 });
 
-test("behind a day, only a mutant fails, and only where its protocol passes", () => {
+test("behind a day, only a mutant fails, and only where its protocol passes", slow, () => {
   const outcomesOf = (protocol: AnyProtocol, mutant?: string) => {
     const protocols = { idle: protocol };
     const plan = { ...swarmPlan("idle", protocols), longFaults: "fail" as const, mutant };
@@ -120,7 +121,7 @@ test("long durations are scaled together, and keep their order with the others",
 
 test("the checks that follow a quick run's commands have their full deadlines", () => {
   /** A moved value reaches the other node after 2 s, of the 3 s that the protocol promises. */
-  const slow: AnyProtocol = {
+  const sluggish: AnyProtocol = {
     name: "slow",
     promises: { converged: { within: "3s" } },
     swarm: { nodes: [2], without: ["crash", "restart", "skew"] },
@@ -146,7 +147,7 @@ test("the checks that follow a quick run's commands have their full deadlines", 
       },
     },
   };
-  const protocols = { slow };
+  const protocols = { slow: sluggish };
   const kinds = [1, 2, 3, 4].map((seed) => {
     const context = { plan: swarmPlan("slow", protocols), job: { index: 0, seed, lean: true }, protocols };
     return runProposal(context, generatedWith(context, { additional: "focused" }))!.kind;
@@ -154,7 +155,7 @@ test("the checks that follow a quick run's commands have their full deadlines", 
   expect(kinds).toEqual(["pass", "pass", "pass", "pass"]);
 });
 
-test("a budget adds walks, and is checked", async () => {
+test("a budget adds walks, and is checked", slow, async () => {
   let calls = 0;
   const counting = { ...sealing({}), promises: {}, invariants: [HOLDS] };
   const { beat } = counting.onTimer!;

@@ -80,7 +80,7 @@ const written = (random: string) => ({
 test.each([
   ["a protocol", {}],
   ["a scenario", written("{}")],
-])("ten runs of %s have every basic fault, also where their own scenarios lack one", (_, change) => {
+])("ten runs of %s have every basic fault, also where their own scenarios lack one", slow, (_, change) => {
   const plain = huntOf(beats(), change);
   const seed = Array.from({ length: 40 }, (__, at) => 1 + 10 * at).find((one) => lacking(plain.from(one, 10))[0]);
   expect(seed).toBeDefined();
@@ -116,7 +116,7 @@ test("a property prints the faults that it never tried, and keeps them out of it
   expect(warn).toHaveBeenCalledWith(expect.stringMatching(/Not tested in 1 run: (crashes|partitions),.* clock skew/));
 });
 
-test("a hunt counts its further work, and names the searches that it was too short for", async () => {
+test("a hunt counts its further work, and names the searches that it was too short for", slow, async () => {
   const hunted = async (runs: string) => {
     const args = ["hunt", "raft", "--seed", "1001", "--runs", runs, "--workers", "1"];
     return (await splitbrain(args, { cwd: folderWith({}) })).stdout.replace(/\s+/g, " ");

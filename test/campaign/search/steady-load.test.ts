@@ -1,6 +1,7 @@
 /** The runs with a steady load, on a single server whose behaviour is known by construction. */
 import { afterEach, expect, test, vi } from "vitest";
 import { assertProperty, defineProtocol, ms, type Request } from "../../../sim/index.ts";
+import { slow } from "../../cases.ts";
 import { emptyFolder } from "../../cli/cli.ts";
 
 afterEach(() => void vi.restoreAllMocks());
@@ -61,7 +62,7 @@ function hunt(protocol: ReturnType<typeof server>, seed = 1) {
   return assertProperty(protocol, { runs: 3, seed, walks: false, longFaults: false, out: emptyFolder() });
 }
 
-test("a stall that only steady reads keep alive fails the default search", { timeout: 120_000 }, async () => {
+test("a stall that only steady reads keep alive fails the default search", slow, async () => {
   await expect(hunt(server(true, 1))).rejects.toThrow("“progress” was violated");
 });
 

@@ -10,6 +10,7 @@ import { profileOf } from "../../../sim/campaign/swarm/profile.ts";
 import { extentOf } from "../../../sim/campaign/time/extent.ts";
 import { timeNeedsLines } from "../../../sim/explain/remarks/time-bounds.ts";
 import { defineProtocol, ms, protocols, run, type Value } from "../../../sim/index.ts";
+import { slow } from "../../cases.ts";
 import { emptyFolder, splitbrain } from "../../cli/cli.ts";
 
 const LEASE = /```ts\n([^]*?)```/.exec(readFileSync("scenarios/manual/protocols/leases.md", "utf8"))![1]!;
@@ -34,19 +35,19 @@ async function hunt(source: string, ...flags: string[]) {
 }
 
 describe("the manual's lease", { timeout: 120_000 }, () => {
-  test("fails on a clock error that it has not bounded, which is shrunk to a size near the lease", async () => {
+  test("fails on a clock error that it has not bounded, which is shrunk to a size near the lease", slow, async () => {
     const { failures } = await hunt(LEASE, "--runs", "20");
     expect(failures![0]!.timeNeeds!.clockErrorNs).toBeGreaterThan(ms(1_000) / 4);
     expect(failures![0]!.timeNeeds!.clockErrorNs).toBeLessThanOrEqual(ms(90_000));
   });
 
-  test("passes within a quarter of its margin, after pauses and jumps", async () => {
+  test("passes within a quarter of its margin, after pauses and jumps", slow, async () => {
     const { verdict, searches } = await hunt(assuming('clockError: "200ms"'), "--runs", "12");
     expect(verdict).toBe("pass");
     expect(Object.keys(searches!)).toContain("aimedWalks");
   });
 
-  test("fails if it counts from a grant's arrival, unless no outage outlasts the margin", async () => {
+  test("fails if it counts from a grant's arrival, unless no outage outlasts the margin", slow, async () => {
     const { failures } = await hunt(
       assuming('clockError: "0ms"', FROM_ARRIVAL.replace("ms(1_000)", "ms(20_000)")),
       "--runs",

@@ -4,7 +4,7 @@ import { readData, without, type Fields } from "../../../sim/campaign/shrink/dat
 import { attempter, shrink } from "../../../sim/campaign/shrink/shrink.ts";
 import { defineProtocol, ms, type AnyProtocol, type Ctx, type Request } from "../../../sim/index.ts";
 import { planOf, registry } from "../shrink-support.ts";
-import { slowCases } from "../../cases.ts";
+import { slow, slowCases } from "../../cases.ts";
 
 type State = { count: number; toldAt: number; isStuck: boolean };
 type Message = { type: "Count"; count: number };
@@ -77,7 +77,7 @@ it.each([
       { at: "1100ms", heal: "all" },
     ],
   ]),
-])("clocks that go on %s do not stop for good where nodes are to converge", async (_, faults) => {
+])("clocks that go on %s do not stop for good where nodes are to converge", slow, async (_, faults) => {
   const workload = { clients: 1, rate: "20/s", operations: { write: 1 }, until: "1s" };
   const { failures } = await small({
     version: 1,
@@ -94,6 +94,7 @@ it.each([
 
 it.each(["crash", "leave"])(
   "a minority that is gone by `%s` does not become half of the nodes where clients are to get on",
+  slow,
   async (kind) => {
     const scenario = {
       version: 1,

@@ -9,7 +9,7 @@ import { expect, test } from "vitest";
 import { readData, sectionOf, timeOf, without, writeData } from "../../../sim/campaign/shrink/data.ts";
 import { shrink } from "../../../sim/campaign/shrink/shrink.ts";
 import { seconds } from "../../../sim/kernel/time.ts";
-import { isNightly } from "../../cases.ts";
+import { isNightly, slow } from "../../cases.ts";
 import { emptyFolder, root, splitbrain } from "../../cli/cli.ts";
 import { coreMutants, hunts, seedThatCatches } from "../../protocols/hunts.ts";
 import { load } from "../../protocols/running.ts";
@@ -48,7 +48,7 @@ async function expectFixToPass(cwd: string, file: string): Promise<void> {
 
 const durationNsOf = (cwd: string, file: string): number => timeOf(readData(read(cwd, file))["duration"])!;
 
-test.each(readdirSync(PAIRS))("the fix of %s passes its shrunk file, also if the run goes on", async (pair) => {
+test.each(readdirSync(PAIRS))("the fix of %s passes its shrunk file, also if the run goes on", slow, async (pair) => {
   const cwd = copyOf(pair);
   await expectFixToPass(cwd, await shrunkFile(cwd));
 });
@@ -65,14 +65,18 @@ const SAFETY_PAIRS = [
   "replica-set-secondary-reads",
 ];
 
-test.each(isNightly ? readdirSync(PAIRS) : SAFETY_PAIRS)("the fix of %s passes what 20 s shrink to", async (pair) => {
-  const cwd = copyOf(pair);
-  writeFileSync(join(cwd, "s.yaml"), writeData({ ...readData(read(cwd, "s.yaml")), duration: "20s" }));
+test.each(isNightly ? readdirSync(PAIRS) : SAFETY_PAIRS)(
+  "the fix of %s passes what 20 s shrink to",
+  slow,
+  async (pair) => {
+    const cwd = copyOf(pair);
+    writeFileSync(join(cwd, "s.yaml"), writeData({ ...readData(read(cwd, "s.yaml")), duration: "20s" }));
 
-  const file = await shrunkFile(cwd);
-  await expectFixToPass(cwd, file);
-  if (SAFETY_PAIRS.includes(pair)) expect(durationNsOf(cwd, file)).toBeLessThan(seconds(10));
-});
+    const file = await shrunkFile(cwd);
+    await expectFixToPass(cwd, file);
+    if (SAFETY_PAIRS.includes(pair)) expect(durationNsOf(cwd, file)).toBeLessThan(seconds(10));
+  },
+);
 
 test("a change that only postpones the violation by a timeout fails the file that was cut", async () => {
   const cwd = copyOf("../postponed");
@@ -84,7 +88,7 @@ test("a change that only postpones the violation by a timeout fails the file tha
   expect([verdict, violations[0].invariant]).toEqual(["fail", "one primary"]);
 });
 
-test("the seed beside a failure is that of its file, and the JSON keeps the first one", async () => {
+test("the seed beside a failure is that of its file, and the JSON keeps the first one", slow, async () => {
   const cwd = copyOf("lww-roaming-clients");
   const args = ["shrink", "s.yaml", "--workers", "1", "--out", "."];
 

@@ -5,7 +5,7 @@ import { readData, timeOf, type ScenarioData } from "../../../sim/campaign/shrin
 import { attempter, shrink } from "../../../sim/campaign/shrink/shrink.ts";
 import { assertProperty, ms } from "../../../sim/index.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
-import { cases } from "../../cases.ts";
+import { cases, slow } from "../../cases.ts";
 import { emptyFolder } from "../../cli/cli.ts";
 import { GENERATED, planOf } from "../shrink-support.ts";
 
@@ -66,7 +66,7 @@ async function shrunk(settings: readonly Setting[], origin: Origin): Promise<any
   return readData((await shrink(text, { attempt, protocols, target, stated, mostAttempts: 300 })).text);
 }
 
-test("a harmful setting goes only if it was generated, and a protective one stays", async () => {
+test("a harmful setting goes only if it was generated, and a protective one stays", slow, async () => {
   const origins = fc.constantFrom<Origin>("written", "fixed", "generated");
   const law = fc.asyncProperty(fc.subarray(PROTECTIVE), fc.subarray(HARMFUL), origins, async (kept, harms, origin) => {
     const small = await shrunk([...kept, ...harms], origin);
@@ -116,7 +116,7 @@ test("a fixed cluster keeps its size, and no operation moves before a fixed `fro
   expect(workload.script.map(({ at }: any) => timeOf(at)! >= ms(400))).toEqual([true, true, true]);
 });
 
-test("a property shrinks to the smallest of its `nodes`", async () => {
+test("a property shrinks to the smallest of its `nodes`", slow, async () => {
   const broken: AnyProtocol = { ...doomed, onRequest: {}, onStart: () => expect.unreachable() };
   for (const seed of [1, 2, 3]) {
     const options = { nodes: [3, 4, 5], faults: [], seed, runs: 1, out: emptyFolder() };

@@ -5,7 +5,7 @@ import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
 import { scenarioOf } from "../../../sim/campaign/jobs/scenario.ts";
 import { defineProtocol, ms } from "../../../sim/protocol.ts";
 import { run } from "../../runs.ts";
-import { slowCases } from "../../cases.ts";
+import { slow, slowCases } from "../../cases.ts";
 
 /** A read costs one message, a write also one disk write, and a cas sends 10 kB to the other node. */
 const server = defineProtocol<{ count: number }, any>({
@@ -140,7 +140,7 @@ test.each(["crash", "pause"])("a CPU is idle during a %s", (kind) => {
   expect(metrics["utilization.cpu"]).toBeCloseTo(1 / 7, 9);
 });
 
-test("the number of shards allows for the hottest one", () => {
+test("the number of shards allows for the hottest one", slow, () => {
   const uniform = (count: number) => ({ count, distribution: { type: "uniform" } }) as const;
   // The birthday problem: if a shard can serve only one key, the keys must avoid each other with 90% probability.
   // One estimate rests on 200 samples, so its standard error is 0.021. That of the mean of 16 is 0.005.

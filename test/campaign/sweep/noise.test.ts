@@ -11,6 +11,7 @@ import { noiseMark } from "../../../sim/explain/noise.ts";
 import { inverseNormal } from "../../../sim/kernel/math.ts";
 import { Streams } from "../../../sim/kernel/stream.ts";
 import { load } from "../../../sim/scenario/load.ts";
+import { slow } from "../../cases.ts";
 
 const streams = new Streams(1);
 const column = (values: readonly number[], ...bounded: number[]) => ({ values, bounded: new Set(bounded) });
@@ -25,24 +26,32 @@ workload: { rate: 15/s, from: 600ms, timeout: 300ms }
 faults: [{ at: 1s, for: 1s, crash: leader }]
 experiment: { repeat: 150, measure: [unavailable.longest, availability@during, latency.p50] }`;
 
-test("of 400 comparisons of one design with itself under other seeds, at most 30 are called different", async () => {
-  const planned = planOf(load({ text: FAILOVER, file: "-", protocols }, {}), protocols, { file: "-", mostEvents: 1e6 });
-  const { cells } = await sweep(serialExecutor(planned.plan, { protocols }), planned.sweep, { isOver: () => false });
-
-  // Each side of a comparison takes ten of the runs, and the two share none.
-  const sampler = streams.get("sample");
-  for (const metric of planned.sweep.measure) {
-    const runs = cells[0]!.samples.of(resultName(metric));
-    const noises = Array.from({ length: 400 }, () => {
-      const left = [...runs];
-      const take = () => Array.from({ length: 10 }, () => left.splice(Math.floor(sampler.next() * left.length), 1)[0]!);
-      return compare(take(), take(), isShareOfRuns(metric, runs)).noise.type;
+test(
+  "of 400 comparisons of one design with itself under other seeds, at most 30 are called different",
+  slow,
+  async () => {
+    const planned = planOf(load({ text: FAILOVER, file: "-", protocols }, {}), protocols, {
+      file: "-",
+      mostEvents: 1e6,
     });
+    const { cells } = await sweep(serialExecutor(planned.plan, { protocols }), planned.sweep, { isOver: () => false });
 
-    expect(new Set(runs).size, metric).toBeGreaterThan(10);
-    expect(noises.filter((type) => type === "unclear").length, metric).toBeGreaterThanOrEqual(370);
-  }
-}, 300_000);
+    // Each side of a comparison takes ten of the runs, and the two share none.
+    const sampler = streams.get("sample");
+    for (const metric of planned.sweep.measure) {
+      const runs = cells[0]!.samples.of(resultName(metric));
+      const noises = Array.from({ length: 400 }, () => {
+        const left = [...runs];
+        const take = () =>
+          Array.from({ length: 10 }, () => left.splice(Math.floor(sampler.next() * left.length), 1)[0]!);
+        return compare(take(), take(), isShareOfRuns(metric, runs)).noise.type;
+      });
+
+      expect(new Set(runs).size, metric).toBeGreaterThan(10);
+      expect(noises.filter((type) => type === "unclear").length, metric).toBeGreaterThanOrEqual(370);
+    }
+  },
+);
 
 test("the advised number of seeds resolves a true difference of the observed size in most sweeps", () => {
   // The mean is 0.5 and the deviation 1.05, so 80% power takes (2.8 × 1.05 / 0.5)² = 35 seeds.

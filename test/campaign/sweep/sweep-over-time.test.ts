@@ -12,6 +12,7 @@ import { overTimeSvg } from "../../../sim/explain/over-time/svg.ts";
 import { run } from "../../../sim/index.ts";
 import { binWidthNs } from "../../../sim/metrics/over-time.ts";
 import { load } from "../../../sim/scenario/load.ts";
+import { slow } from "../../cases.ts";
 
 const SECOND = 1e9;
 
@@ -32,7 +33,7 @@ workload: { rate: 60/s, keys: 2, from: 0s, timeout: 300ms, retry: false }
 `;
 const CRASH = "faults: [{ at: 1s, for: 1s, crash: n1 }]\n";
 
-test("each bin has the figures of the slice with its times", async () => {
+test("each bin has the figures of the slice with its times", slow, async () => {
   const scenario = `${STORE}faults: [{ at: 1100ms, for: 1s, crash: n1 }]\n`;
   const { outcomes } = await swept(`${scenario}experiment: { repeat: 1 }`);
   const { originNs, widthNs, firstBin, bins, during } = outcomes[0]!.overTime!;
@@ -66,21 +67,25 @@ test.each([
   expect(binWidthNs(seconds * SECOND, perSecond)).toBe(widthSeconds * SECOND);
 });
 
-test("in a total outage nothing succeeds and staleness has a gap, wherever in the run the fault falls", async () => {
-  const { figure, text } = await swept(
-    `${STORE}faults: [{ at: 1s..2s, for: 1s, crash: all }]\nexperiment: { repeat: 3 }`,
-  );
-  const { series, faults } = figure!.groups[0]!;
-  const { success, stale } = series[0]!.levels.both.curves;
-  const inFault = [...success.keys()].filter(
-    (bin) => success[bin] && success[bin].timeNs > 0 && success[bin].timeNs < 0.8 * SECOND,
-  );
+test(
+  "in a total outage nothing succeeds and staleness has a gap, wherever in the run the fault falls",
+  slow,
+  async () => {
+    const { figure, text } = await swept(
+      `${STORE}faults: [{ at: 1s..2s, for: 1s, crash: all }]\nexperiment: { repeat: 3 }`,
+    );
+    const { series, faults } = figure!.groups[0]!;
+    const { success, stale } = series[0]!.levels.both.curves;
+    const inFault = [...success.keys()].filter(
+      (bin) => success[bin] && success[bin].timeNs > 0 && success[bin].timeNs < 0.8 * SECOND,
+    );
 
-  expect(inFault.map((bin) => [success[bin]!.high, stale[bin]])).toEqual(Array(4).fill([0, null]));
-  expect(faults).toEqual([{ fromNs: expect.closeTo(0, -8), untilNs: expect.closeTo(SECOND, -8), share: 1 }]);
-  expect(text).toContain("lww-register: ≥300ms");
-  expect(text).toContain("From 3 runs");
-});
+    expect(inFault.map((bin) => [success[bin]!.high, stale[bin]])).toEqual(Array(4).fill([0, null]));
+    expect(faults).toEqual([{ fromNs: expect.closeTo(0, -8), untilNs: expect.closeTo(SECOND, -8), share: 1 }]);
+    expect(text).toContain("lww-register: ≥300ms");
+    expect(text).toContain("From 3 runs");
+  },
+);
 
 test("a queue has no panel for stale reads, and a title stays text", async () => {
   const { text } = await swept(`name: "a <b> & c"

@@ -1,5 +1,6 @@
 /** A crash loses what was not flushed: on average half a period's work, and with a fixed `at` anything up to a whole. */
 import { expect, test } from "vitest";
+import { slow } from "../../cases.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { folderWith } from "../../cli/hunting.ts";
 
@@ -34,7 +35,7 @@ async function swept(unit: string, at: string, vary: string, measure = "lost.max
   return stdout.replace(/\s+/g, " ");
 }
 
-test.each(["s", "h"])("a fault that is locked to a timer of 5%s gets a warning with a range", async (unit) => {
+test.each(["s", "h"])("a fault that is locked to a timer of 5%s gets a warning with a range", slow, async (unit) => {
   const vary = `options.flush: [5${unit}, 7${unit}]`;
   const [, range] = /same phase.*do not compare lost\.max.*`at: (\S+)`/.exec(await swept(unit, `14.5${unit}`, vary))!;
   expect(await swept(unit, range!, vary)).not.toContain("same phase");

@@ -195,12 +195,16 @@ async function remediesOf(step: string, length = "for: 6s, "): Promise<[string, 
   return (JSON.parse(stdout) as PostMortem).remedies.map(({ what, outcome }) => [what, outcome]);
 }
 
-test("compensating instead of dead-lettering is no remedy, and enough attempts to outlast the fault are", async () => {
-  const remedies = await remediesOf("startToClose: 5s, retry: { maximumAttempts: 2 }");
-  expect(remedies).toContainEqual(["with onFailure=compensate", "shifted"]);
-  // Each attempt fails after 1 s, and the pauses are 1 s, 2 s and 4 s: the fourth starts after 10 s.
-  expect(remedies).toContainEqual(["with steps.pay.retry.maximumAttempts=4", "unconfirmed"]);
-});
+test(
+  "compensating instead of dead-lettering is no remedy, and enough attempts to outlast the fault are",
+  slow,
+  async () => {
+    const remedies = await remediesOf("startToClose: 5s, retry: { maximumAttempts: 2 }");
+    expect(remedies).toContainEqual(["with onFailure=compensate", "shifted"]);
+    // Each attempt fails after 1 s, and the pauses are 1 s, 2 s and 4 s: the fourth starts after 10 s.
+    expect(remedies).toContainEqual(["with steps.pay.retry.maximumAttempts=4", "unconfirmed"]);
+  },
+);
 
 test("a longer timeout is a remedy too, but nothing is if the service never returns", slow, async () => {
   const helpful = (all: [string, string][]): string[] =>

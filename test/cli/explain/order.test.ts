@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import type { PostMortem } from "../../../sim/app/explain/postmortem.ts";
 import { sectionTexts, type Section } from "../../../sim/cli/explain/text.ts";
 import { paintFor } from "../../../sim/cli/output/terminal.ts";
+import { slow } from "../../cases.ts";
 import { emptyFolder, plainEnvironment, program, splitbrain } from "../cli.ts";
 
 const STALE_READ = `version: 2
@@ -32,7 +33,7 @@ function onScreen(cwd: string, ...args: string[]): string {
   return readFileSync(path, "utf8").replace(/^progress: .*\n/gm, "");
 }
 
-test("the rows come first, then each change as it is tried, and then the conclusion, all in 150 lines", () => {
+test("the rows come first, then each change as it is tried, and then the conclusion, all in 150 lines", slow, () => {
   const text = onScreen(project(), "explain", "s.yaml", "--runs", "2");
   expect(
     text.match(/^(Post-mortem|In short|tried [^:]+|It traces back|What happened|What would have helped)/gm),
@@ -49,21 +50,25 @@ test("the rows come first, then each change as it is tried, and then the conclus
   expect(text.trimEnd().split("\n").length).toBeLessThanOrEqual(150);
 });
 
-test("the short text keeps the suspect's step, and --verbose and Markdown have every call with its event", async () => {
-  const cwd = project();
-  const explain = async (...flags: string[]): Promise<string> =>
-    (await splitbrain(["explain", "s.yaml", "--runs", "0", ...flags], { cwd })).stdout;
-  const eventsIn = (text: string): number[] => [...text.matchAll(/\(event\s+(\d+)\)/g)].map(([, id]) => Number(id));
+test(
+  "the short text keeps the suspect's step, and --verbose and Markdown have every call with its event",
+  slow,
+  async () => {
+    const cwd = project();
+    const explain = async (...flags: string[]): Promise<string> =>
+      (await splitbrain(["explain", "s.yaml", "--runs", "0", ...flags], { cwd })).stdout;
+    const eventsIn = (text: string): number[] => [...text.matchAll(/\(event\s+(\d+)\)/g)].map(([, id]) => Number(id));
 
-  const { steps, suspect } = JSON.parse(await explain("--json")) as PostMortem;
-  const calls = steps.filter(({ handler }) => handler !== undefined).map(({ event }) => event);
-  expect(eventsIn(await explain("--verbose"))).toEqual(calls);
-  expect(eventsIn(await explain("--format", "markdown"))).toEqual(calls);
+    const { steps, suspect } = JSON.parse(await explain("--json")) as PostMortem;
+    const calls = steps.filter(({ handler }) => handler !== undefined).map(({ event }) => event);
+    expect(eventsIn(await explain("--verbose"))).toEqual(calls);
+    expect(eventsIn(await explain("--format", "markdown"))).toEqual(calls);
 
-  const shown = eventsIn(await explain());
-  expect(shown).toContain(steps[suspect!.step]!.event);
-  expect(shown.length).toBeLessThan(calls.length);
-});
+    const shown = eventsIn(await explain());
+    expect(shown).toContain(steps[suspect!.step]!.event);
+    expect(shown.length).toBeLessThan(calls.length);
+  },
+);
 
 test("a short section stays whole, and the long ones share the remaining lines", () => {
   const section = (heading: string, length: number): Section => ({

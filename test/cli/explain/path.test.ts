@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { PathStep } from "../../../sim/app/explain/path.ts";
 import type { PostMortem } from "../../../sim/app/explain/postmortem.ts";
+import { slow } from "../../cases.ts";
 import { emptyFolder, root, splitbrain } from "../cli.ts";
 
 async function explained(files: Record<string, string>, ...args: string[]): Promise<PostMortem> {
@@ -58,22 +59,26 @@ expect: { linearizable: true }
 `;
 
 describe("the causal path", () => {
-  it("of a stale read has the new leader's election, the write it missed, and the line that replied", async () => {
-    const short = ["--set=duration=6s", "--set=workload.until=5s", "--set=workload.rate=25/s"];
-    const { path, trouble } = await explained({}, "raft/stale-reads", ...short, "--runs", "0");
-    const [, stale, missed] = /returned (\d+) .* write of (\d+)/.exec(trouble?.message ?? "") ?? [];
-    const find = (text: RegExp): PathStep => path.find((step) => text.test(step.text)) as PathStep;
-    const steps = [
-      /isolated/,
-      /election\.won \{term: 2/,
-      new RegExp(`= ${missed} with ok`),
-      new RegExp(`with ok: ${stale}\\b`),
-    ].map(find);
-    expect(steps.map(({ event }) => event)).toEqual(steps.map(({ event }) => event).sort((a, b) => a - b));
-    expect(steps[1]).toMatchObject({ handler: "onMessage.RequestVoteReply" });
-    expect(steps[3]).toMatchObject({ handler: "onRequest.read", file: "protocols/raft/mutants.ts" });
-    expect(bundledLine(steps[3] as PathStep)).toContain("ctx.reply(");
-  });
+  it(
+    "of a stale read has the new leader's election, the write it missed, and the line that replied",
+    slow,
+    async () => {
+      const short = ["--set=duration=6s", "--set=workload.until=5s", "--set=workload.rate=25/s"];
+      const { path, trouble } = await explained({}, "raft/stale-reads", ...short, "--runs", "0");
+      const [, stale, missed] = /returned (\d+) .* write of (\d+)/.exec(trouble?.message ?? "") ?? [];
+      const find = (text: RegExp): PathStep => path.find((step) => text.test(step.text)) as PathStep;
+      const steps = [
+        /isolated/,
+        /election\.won \{term: 2/,
+        new RegExp(`= ${missed} with ok`),
+        new RegExp(`with ok: ${stale}\\b`),
+      ].map(find);
+      expect(steps.map(({ event }) => event)).toEqual(steps.map(({ event }) => event).sort((a, b) => a - b));
+      expect(steps[1]).toMatchObject({ handler: "onMessage.RequestVoteReply" });
+      expect(steps[3]).toMatchObject({ handler: "onRequest.read", file: "protocols/raft/mutants.ts" });
+      expect(bundledLine(steps[3] as PathStep)).toContain("ctx.reply(");
+    },
+  );
 
   it("of a retry that was applied twice has both applications, with lines of the user's TypeScript module", async () => {
     const { path } = await explained({ "tally.ts": tally, "s.yaml": retried }, "s.yaml", "--runs", "0");

@@ -39,7 +39,7 @@ test("a broken limit in the scenario as written fails the hunt, its merged shard
   }
 });
 
-test("a broken limit on time is not shrunk", async () => {
+test("a broken limit on time is not shrunk", slow, async () => {
   const cwd = folder("", 'latency.max: "< 1ms"');
   const { result } = await huntJson(["s.yaml", "--runs", "2"], cwd);
   const saved = parse(readFileSync(join(cwd, result.failures[0]!.scenario), "utf8"));

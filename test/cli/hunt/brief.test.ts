@@ -1,8 +1,9 @@
 import { expect, it } from "vitest";
+import { slow } from "../../cases.ts";
 import { splitbrain } from "../cli.ts";
 import { folderWith, moduleWith } from "../hunting.ts";
 
-it("a hunt of a module that declares no checks is unknown, and names its unreached conditions", async () => {
+it("a hunt of a module that declares no checks is unknown, and names its unreached conditions", slow, async () => {
   const cwd = folderWith({ "mine.js": moduleWith("", 'sometimes: { evicted: "An entry is evicted." },') });
   const { code, stdout } = await splitbrain(["hunt", "./mine.js", "--runs", "6", "--workers", "1"], { cwd });
   const text = stdout.replace(/\s+/g, " ");

@@ -47,7 +47,7 @@ test.each([...slowCases(["loops", "for (;;);"]), ["timers", "ctx.setTimer(name, 
     }),
 );
 
-test("exceptions are grouped by their line, and the original run stays beside the shrunk one", async () => {
+test("exceptions are grouped by their line, and the original run stays beside the shrunk one", slow, async () => {
   const read = `const id = ctx.pick(["aB+cD/eFgHiJ==", "xYzWvUtSrQpO", "f3a9-77c1-0b2e"]);
     if (state.reads === 3 && ctx.pick([true, false])) throw new Error(id + " is gone");
     if (state.reads === 3) throw new Error(id + " is gone");`;

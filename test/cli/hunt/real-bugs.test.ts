@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { printRealBugs } from "../../bench/real-bugs/index.ts";
+import { slow } from "../../cases.ts";
 
 const cli = fileURLToPath(new URL("../../../.dist/cli.js", import.meta.url));
 const buggy = { scenario: "s.yaml", build: "v1" };
@@ -16,29 +17,25 @@ const files = {
     export const client = async () => assert.ok(await (await fetch("http://api")).text(), "the write is lost");`,
 };
 
-test.runIf(process.platform === "linux")(
-  "the benchmark builds once, and keeps the file of a find",
-  async () => {
-    const root = mkdtempSync(join(tmpdir(), "splitbrain-real-bugs-"));
-    const folder = join(root, "test/bench/real-bugs/toy");
-    mkdirSync(folder, { recursive: true });
-    for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-    const log = vi.spyOn(console, "log").mockImplementation(() => undefined);
-    vi.stubEnv("SPLITBRAIN_REAL_BUGS", root);
-    onTestFinished(() => {
-      log.mockRestore();
-      vi.unstubAllEnvs();
-      rmSync(root, { recursive: true });
-    });
+test.runIf(process.platform === "linux")("the benchmark builds once, and keeps the file of a find", slow, async () => {
+  const root = mkdtempSync(join(tmpdir(), "splitbrain-real-bugs-"));
+  const folder = join(root, "test/bench/real-bugs/toy");
+  mkdirSync(folder, { recursive: true });
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  const log = vi.spyOn(console, "log").mockImplementation(() => undefined);
+  vi.stubEnv("SPLITBRAIN_REAL_BUGS", root);
+  onTestFinished(() => {
+    log.mockRestore();
+    vi.unstubAllEnvs();
+    rmSync(root, { recursive: true });
+  });
 
-    await printRealBugs(root, ["--build-only"]);
-    await printRealBugs(root, ["toy/1", "--seeds", "1", "--cli", cli]);
+  await printRealBugs(root, ["--build-only"]);
+  await printRealBugs(root, ["toy/1", "--seeds", "1", "--cli", cli]);
 
-    const [verdict, headline, file = ""] = log.mock.calls.join("\n").split("\n");
-    expect(verdict).toContain("toy/1 (buggy), first seed 1: FOUND in run 1,");
-    expect(headline).toContain("the write is lost");
-    expect(file.endsWith(".yaml") && existsSync(file.trim())).toBe(true);
-    expect(readFileSync(join(root, "toy/builds"), "utf8")).toBe("v1\n");
-  },
-  300_000,
-);
+  const [verdict, headline, file = ""] = log.mock.calls.join("\n").split("\n");
+  expect(verdict).toContain("toy/1 (buggy), first seed 1: FOUND in run 1,");
+  expect(headline).toContain("the write is lost");
+  expect(file.endsWith(".yaml") && existsSync(file.trim())).toBe(true);
+  expect(readFileSync(join(root, "toy/builds"), "utf8")).toBe("v1\n");
+});

@@ -70,10 +70,13 @@ test("a hunt that keeps going lists each other message of one assertion once", (
   expect(tally.report().failures).toMatchObject([{ runs: 4, variants: [{ seed: 1, message: "t2 is started" }] }]);
 });
 
-test("a hunt that keeps going writes a file for each other message, and names the seeds beyond its limit", async () => {
-  const cwd = folderWith({
-    "api.mjs": `import http from "node:http"; http.createServer((_, response) => response.end()).listen(80);`,
-    "test.mjs": `import assert from "node:assert";
+test(
+  "a hunt that keeps going writes a file for each other message, and names the seeds beyond its limit",
+  slow,
+  async () => {
+    const cwd = folderWith({
+      "api.mjs": `import http from "node:http"; http.createServer((_, response) => response.end()).listen(80);`,
+      "test.mjs": `import assert from "node:assert";
       const states = ["queued", "missing", "started", "aborted", "swept", "deferred", "locked", "paused"];
       let state;
       export async function check() {
@@ -81,20 +84,21 @@ test("a hunt that keeps going writes a file for each other message, and names th
         state ??= states[Math.floor(Math.random() * states.length)];
         assert.fail("the task is " + state);
       }`,
-    "s.yaml": `{ version: 1, services: { api: { run: api.mjs } }, test: test.mjs, duration: 1s,
+      "s.yaml": `{ version: 1, services: { api: { run: api.mjs } }, test: test.mjs, duration: 1s,
       faults: [{ random: { kinds: [pause] } }] }`,
-  });
-  const hunt = ["hunt", "s.yaml", "--keep-going", "--runs", "16", "--workers", "1", "--json"];
-  const { stdout, stderr } = await splitbrain(hunt, { cwd });
-  const [failure] = JSON.parse(stdout).failures;
-  // Each is explained before the first is shrunk.
-  expect(stderr.match(/^before shrinking|shrinking it now/gm)?.lastIndexOf("before shrinking")).toBe(3);
-  const stateOf = (text: string) => /task\s+is\s+(\w+)/.exec(text)![1];
-  expect(new Set([failure, ...failure.variants].map(({ message }) => stateOf(message))).size).toBe(4);
-  expect(failure.unlistedSeeds.length).toBeGreaterThan(0);
-  for (const { scenario, message } of failure.variants)
-    expect(stateOf((await splitbrain(["run", scenario, "--no-trace"], { cwd })).stdout)).toBe(stateOf(message));
-});
+    });
+    const hunt = ["hunt", "s.yaml", "--keep-going", "--runs", "16", "--workers", "1", "--json"];
+    const { stdout, stderr } = await splitbrain(hunt, { cwd });
+    const [failure] = JSON.parse(stdout).failures;
+    // Each is explained before the first is shrunk.
+    expect(stderr.match(/^before shrinking|shrinking it now/gm)?.lastIndexOf("before shrinking")).toBe(3);
+    const stateOf = (text: string) => /task\s+is\s+(\w+)/.exec(text)![1];
+    expect(new Set([failure, ...failure.variants].map(({ message }) => stateOf(message))).size).toBe(4);
+    expect(failure.unlistedSeeds.length).toBeGreaterThan(0);
+    for (const { scenario, message } of failure.variants)
+      expect(stateOf((await splitbrain(["run", scenario, "--no-trace"], { cwd })).stdout)).toBe(stateOf(message));
+  },
+);
 
 test("once a failure has been explained before shrinking, no report may outlast the limit", () => {
   const time = new ShrinkTime({ deadlineMs: 100_000, runMs: 2000 }, 2, () => 500_000);

@@ -29,7 +29,7 @@ it.runIf(hasSignals)(
   },
 );
 
-it("shrink leaves a user's scenario as it is, and says when its time ran out", async () => {
+it("shrink leaves a user's scenario as it is, and says when its time ran out", slow, async () => {
   const cwd = folderWith({ "mine.js": third, "mine.yaml": withModule });
   const { code, stdout } = await splitbrain(["shrink", "mine.yaml", "--time", "1ms", "--json"], { cwd });
   const { shrinkingStopped, scenario, reproduced } = JSON.parse(stdout) as HuntFailure;

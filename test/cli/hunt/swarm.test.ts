@@ -33,7 +33,7 @@ const dimensions = ({ untested = [] }: HuntResult) =>
 const one = ["--workers", "1"];
 
 describe("splitbrain hunt without a scenario", () => {
-  it("finds a bug in a module, names the option that it needs, and leaves a scenario that fails", async () => {
+  it("finds a bug in a module, names the option that it needs, and leaves a scenario that fails", slow, async () => {
     const cwd = folderWith({ "register.ts": register() });
     const { code, result } = await huntJson(["register.ts", "--runs", "200", ...one], cwd);
     const failure = result.failures[0]!;
@@ -104,14 +104,14 @@ describe("a hunt of a scenario", () => {
     expect(dimensions(result).options).not.toContain("snapshotEvery");
   });
 
-  it("stops searching and shrinking when --time is over, and still writes every failure", async () => {
+  it("stops searching and shrinking when --time is over, and still writes every failure", slow, async () => {
     const args = ["raft", "--mutant", "term-not-persisted", "--keep-going", "--time", "2s", ...one];
     const { result } = await huntJson(args, emptyFolder());
     expect([result.ended, result.failures.filter(({ reproduced }) => !reproduced)]).toEqual(["time", []]);
   });
 });
 
-it("a hunt of a store's variant, with a stated check, finds a bug that only a delete reaches", async () => {
+it("a hunt of a store's variant, with a stated check, finds a bug that only a delete reaches", slow, async () => {
   const variant = `import { defineProtocol, protocols } from "splitbrain";
 const base = protocols["quorum-store-siblings"];
 const onDelete = () => { throw new Error("deletes are broken"); };

@@ -32,7 +32,7 @@ it("a hunt of a module that never finishes a job does not pass, and says why", a
   expect(stdout.replaceAll(/\s+/g, " ")).toMatch(/Every run left its work unfinished.*No job finished\./);
 });
 
-it("an added check does not hide that, but `progress: off` allows it", async () => {
+it("an added check does not hide that, but `progress: off` allows it", slow, async () => {
   const cwd = folderWith({ "queue.ts": queue("") });
   const verdictWith = async (check: string) => (await huntJson([...hunt, "--set", check], cwd)).result.verdict;
   expect(await verdictWith("expect.invariants=true")).toBe("unknown");
@@ -52,7 +52,7 @@ it("a passing hunt warns if many runs finish no job", slow, async () => {
   expect(result.warnings?.join("\n")).toMatch(/\d+ of 40 runs left work unfinished. In the first: No job finished/);
 });
 
-it("a passing hunt of a scenario names lost writes, which lean runs do not count otherwise", async () => {
+it("a passing hunt of a scenario names lost writes, which lean runs do not count otherwise", slow, async () => {
   const scenario = `version: 1
 protocol: primary-backup
 options: { replication: asynchronous }

@@ -25,7 +25,7 @@ options: { use_pg_rewind: true }
 workload: { rate: 2/s }
 expect: { writes.lost: "== 0" }`;
 
-test("a preset's hunt isolates the primary from any first seed, and its failure repeats", () => {
+test("a preset's hunt isolates the primary from any first seed, and its failure repeats", slow, () => {
   const source = { text: PATRONI, file: "s.yaml" };
   const scenario = load({ ...source, protocols });
   const loaded = { scenario, registry: protocols, folder: ".", slug: "s", module: undefined };

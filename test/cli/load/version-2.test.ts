@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { slow } from "../../cases.ts";
 import { splitbrain } from "../cli.ts";
 import { folderWith, huntJson } from "../hunting.ts";
 
@@ -64,7 +65,7 @@ workload: { rate: 5/s, keys: 50, final: { after: 100ms } }
 expect: { writes.lost: "== 0" }
 `;
 
-test("a hunt enforces a limit of zero on lost writes, and its failure fails again when it is kept", async () => {
+test("a hunt enforces a limit of zero on lost writes, and its failure fails again when it is kept", slow, async () => {
   const cwd = folderWith({ "one.yaml": lossy(1), "two.yaml": lossy(2), "forgetful.js": forgetful });
   const flags = ["--runs", "8", "--workers", "1", "--no-long-faults"];
   const first = await huntJson(["one.yaml", ...flags], cwd);
@@ -75,7 +76,7 @@ test("a hunt enforces a limit of zero on lost writes, and its failure fails agai
   expect(readFileSync(join(cwd, file), "utf8")).toMatch(/^version: 2$[^]*^duration: /m);
   const kept = JSON.parse((await splitbrain(["keep", file, "--json"], { cwd })).stdout).file;
   expect((await splitbrain(["run", kept, "--no-trace"], { cwd })).code).toBe(1);
-}, 120_000);
+});
 
 test("the two flags for long faults exclude each other", async () => {
   const args = ["hunt", "raft", "--long-faults", "--no-long-faults"];
@@ -90,7 +91,7 @@ test("a hunt that varies the rest keeps a late fault, and an isolated zone whole
   expect(JSON.parse(journal.split("\n")[0]!).entry.plan.text).toMatch(/partition.*zone\(us\).*rest/);
 });
 
-test("a search for a design gives its cells one length, and its losses keep the clients' start", async () => {
+test("a search for a design gives its cells one length, and its losses keep the clients' start", slow, async () => {
   const text = `version: 2
 protocol: raft
 workload: { rate: 5/s }
@@ -102,4 +103,4 @@ experiment: { vary: { options.electionTimeout: [300ms..600ms, 1s..2s] }, minimiz
   expect(code).toBe(0);
   // The slower cell is ready after 4 s, and then has 10 s of workload.
   expect(readFileSync(join(cwd, JSON.parse(stdout).files.best), "utf8")).toMatch(/^duration: 14s$/m);
-}, 120_000);
+});

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { emptyFolder, nodeFlags, outcomeOf, plainEnvironment, program, splitbrain } from "../cli.ts";
-import { slowCases } from "../../cases.ts";
+import { slow, slowCases } from "../../cases.ts";
 
 function folder(more = ""): string {
   const cwd = emptyFolder();
@@ -23,6 +23,7 @@ function folder(more = ""): string {
 
 test.each(["run", "explore", "explain", "hunt"])(
   "%s --json prints one document although the protocol logs",
+  slow,
   async (command) => {
     const { stdout, stderr } = await splitbrain([command, "s.yaml", "--json"], { cwd: folder() });
     expect(JSON.parse(stdout)).toMatchObject({ version: 1 });
@@ -43,6 +44,7 @@ test.each(["dlq", "dead letter"])("describe %s leads to the work queue", async (
 
 test.each(["SIGINT", ...slowCases("SIGTERM")] as const)(
   "%s to the process group, which ends esbuild, leaves a hunt its failure",
+  slow,
   async (signal) => {
     const [cwd, marker] = [folder(), join(emptyFolder(), "held")];
     const hold = { journal: join(cwd, ".splitbrain/s-seed1.hunt.jsonl"), pattern: '"end":true', marker };

@@ -4,6 +4,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import type { Journal } from "../../../sim/campaign/journal/journal.ts";
 import { JournalFile, readJournalFile } from "../../../sim/campaign/workers/journal-file.ts";
+import { slow } from "../../cases.ts";
 import { emptyFolder, splitbrain } from "../cli.ts";
 
 function project(files: { readonly [name: string]: string }) {
@@ -45,7 +46,7 @@ test("merge writes the failure of a hunt of services, but runs no command of a j
   expect(warnings[0]).toContain("needs --allow-commands");
 });
 
-test("scenario files of the same name keep their own failures", async () => {
+test("scenario files of the same name keep their own failures", slow, async () => {
   const scenario = `version: 1
 protocol: lww-register
 nodes: 2

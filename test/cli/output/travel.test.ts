@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { modulesOfTrace } from "../../../sim/cli/view/modules.ts";
 import { emptyFolder, root, splitbrain } from "../cli.ts";
-import { slowCases } from "../../cases.ts";
+import { slow, slowCases } from "../../cases.ts";
 
 const PROTOCOL = `import { defineProtocol } from "splitbrain";
 export default defineProtocol({
@@ -67,6 +67,7 @@ test.each([
   ["invariants", INVARIANTS, "protocol: raft\ninvariants: ./own.js\nworkload: { clients: 0 }"],
 ])(
   "a failure of %s reruns in another checkout, and is shown as recorded once its code changes",
+  slow,
   async (_, code, keys) => {
     const files = {
       "src/own.js": code,
@@ -106,7 +107,6 @@ test.each([
     expect(await served()).toEqual([]);
     expect(notes).toEqual([expect.stringContaining("has changed"), expect.stringContaining("is missing")]);
   },
-  120_000,
 );
 
 test("a bundled architecture keeps its name in a trace and in a kept file", async () => {
@@ -124,23 +124,19 @@ test("a bundled architecture keeps its name in a trace and in a kept file", asyn
 test.each([
   ["its protocol", PROTOCOL, "own, {}", "count 1", []],
   ["its invariants", INVARIANTS, '"raft", { invariants: own }', "term 1", ["--set", "invariants=../src/own.js"]],
-])(
-  "assertProperty prints the steps, and the command line finds %s",
-  async (_, code, given, change, flags) => {
-    const check = `import { assertProperty } from "splitbrain";
+])("assertProperty prints the steps, and the command line finds %s", slow, async (_, code, given, change, flags) => {
+  const check = `import { assertProperty } from "splitbrain";
 import own from "../src/own.js";
 await assertProperty(${given}).catch(({ message }) => console.log(message));`;
-    const files = { "src/own.js": code, "test/own.test.js": check };
-    const author = project(files);
-    mkdirSync(join(author, "node_modules"));
-    symlinkSync(root, join(author, "node_modules/splitbrain"), "junction");
-    expect(
-      execFileSync(process.execPath, ["test/own.test.js"], { cwd: author, encoding: "utf8", stdio: "pipe" }),
-    ).toContain(change);
-    const { file, json } = colleagueOf(author, files);
-    expect((await json("explain", file(".trace"), "--runs", "0", ...flags)).note).toBe("--runs is 0");
-    expect(await json("export", file(".trace"), ...flags)).not.toHaveProperty("hasTrace");
-    expect((await json("run", (await json("keep", file(".yaml"), ...flags)).file)).verdict).toBe("fail");
-  },
-  120_000,
-);
+  const files = { "src/own.js": code, "test/own.test.js": check };
+  const author = project(files);
+  mkdirSync(join(author, "node_modules"));
+  symlinkSync(root, join(author, "node_modules/splitbrain"), "junction");
+  expect(
+    execFileSync(process.execPath, ["test/own.test.js"], { cwd: author, encoding: "utf8", stdio: "pipe" }),
+  ).toContain(change);
+  const { file, json } = colleagueOf(author, files);
+  expect((await json("explain", file(".trace"), "--runs", "0", ...flags)).note).toBe("--runs is 0");
+  expect(await json("export", file(".trace"), ...flags)).not.toHaveProperty("hasTrace");
+  expect((await json("run", (await json("keep", file(".yaml"), ...flags)).file)).verdict).toBe("fail");
+});

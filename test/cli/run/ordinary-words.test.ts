@@ -7,12 +7,13 @@ import { topics } from "../../../sim/reference/topics.ts";
 import { kindsWhere } from "../../../sim/faults/kinds.ts";
 import { wordsForFault } from "../../../sim/faults/words.ts";
 import { faultHint } from "../../../sim/scenario/reading/nearest-faults.ts";
+import { slow } from "../../cases.ts";
 import { emptyFolder, root, splitbrain } from "../cli.ts";
 
 const entries = collectEntries();
 const kinds = kindsWhere(() => true);
 
-test("every word for a fault finds it", () => {
+test("every word for a fault finds it", slow, () => {
   const missed = kinds.flatMap((kind) =>
     wordsForFault(kind).filter((word) => {
       const { matches, others } = findEntries(entries, word);

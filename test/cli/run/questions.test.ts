@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { slow } from "../../cases.ts";
 import { splitbrain } from "../cli.ts";
 import { folderWith } from "../hunting.ts";
 
@@ -12,7 +13,7 @@ it("a run prints the question, its answer, and what the answer is with another s
   );
 });
 
-it("a sweep of a question measures, and holds no cell to what the answer's run expects", async () => {
+it("a sweep of a question measures, and holds no cell to what the answer's run expects", slow, async () => {
   const { code, stdout } = await splitbrain(["sweep", question, "--runs", "1"], { cwd: folderWith({}) });
   expect([code, stdout.includes("PASS: 4 runs (4 passed)")]).toEqual([0, true]);
 });

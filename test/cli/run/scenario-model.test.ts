@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { slow } from "../../cases.ts";
 import { splitbrain } from "../cli.ts";
 import { folderWith, huntJson } from "../hunting.ts";
 
@@ -31,7 +32,7 @@ workload: { rate: 50/s, keys: { count: 20 } }
 expect: { linearizable: true }
 `;
 
-it("a scenario names a model by its path, which workers and the scenario of a failure find, too", async () => {
+it("a scenario names a model by its path, which workers and the scenario of a failure find, too", slow, async () => {
   const cwd = folderWith({ "theatre.ts": theatre, "models/seats.ts": seats, "plays/hamlet.yaml": scenario });
   const { code, result } = await huntJson(["plays/hamlet.yaml", "--runs", "4", "--workers", "1"], cwd);
   expect([code, result.failures.map(({ name }) => name)]).toEqual([1, ["linearizable"]]);

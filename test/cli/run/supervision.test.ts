@@ -6,6 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { slugOf } from "../../../sim/text/slug.ts";
 import { claimPartFile } from "../../../sim/app/files/part-file.ts";
 import { TraceFile } from "../../../sim/trace/file.node.ts";
+import { slow } from "../../cases.ts";
 import { hasSignals } from "../../platform.ts";
 import { emptyFolder, outcomeOf, printed, start } from "../cli.ts";
 import { folderWith, moduleWith, withModule } from "../hunting.ts";
@@ -26,7 +27,7 @@ test.runIf(hasSignals).each(["SIGINT", "SIGTERM"] as const)("%s ends an endless 
   expect(child.signalCode).toBe(signal);
 });
 
-test.runIf(hasSignals)("the time of a suspension does not count against --run-timeout", async () => {
+test.runIf(hasSignals)("the time of a suspension does not count against --run-timeout", slow, async () => {
   const { cwd, child, ended } = startWith('while (!fs.existsSync("resumed"));', "--run-timeout", "8s");
   await printed(child, "stderr", /handling/);
   child.kill("SIGSTOP");

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { slow } from "../../cases.ts";
 import { splitbrain } from "../cli.ts";
 import { folderWith } from "../hunting.ts";
 
@@ -79,7 +80,7 @@ it.each([[[]], [["--no-trace"]]])("a failing run of a module prints its handlers
   expect(text).toContain("n1 restarts → removes values[k1] (was 1, not on disk)");
 });
 
-it("a hunt of a module that accepts only one node runs on one", async () => {
+it("a hunt of a module that accepts only one node runs on one", slow, async () => {
   const single = forgetful.replace(
     'model: "kv",',
     `model: "kv",

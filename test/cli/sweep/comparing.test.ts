@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { SweepJson } from "../../../sim/campaign/sweep/json.ts";
 import { tableCell } from "../../../sim/cli/output/github.ts";
+import { slow } from "../../cases.ts";
 import { splitbrain } from "../cli.ts";
 import { folderWith } from "../hunting.ts";
 
@@ -97,7 +98,7 @@ test("clients start together, once the slowest cell is ready, and an empty perio
   );
 });
 
-test("the default table has reads and writes apart, marks noise, and keeps users' text as text", async () => {
+test("the default table has reads and writes apart, marks noise, and keeps users' text as text", slow, async () => {
   const cwd = folderWith({
     "s.yaml": `name: "<b>*Stores*</b> #"
 description: "- [a](b) | c"

@@ -5,7 +5,7 @@ import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import type { SweepJson } from "../../../sim/campaign/sweep/json.ts";
 import { barriersOn } from "../../viz/layout/access.ts";
-import { browserTest, serveViewer } from "../../viz/browser.ts";
+import { serveViewer, slowBrowserTest } from "../../viz/browser.ts";
 import { splitbrain } from "../cli.ts";
 import { hasLines, startHeld } from "../held.ts";
 import { folderWith } from "../hunting.ts";
@@ -54,7 +54,7 @@ test(
   LONG_MS,
 );
 
-browserTest("the browser finds the same ranking, and a point or a loss opens its replay", async (page) => {
+slowBrowserTest("the browser finds the same ranking, and a point or a loss opens its replay", async (page) => {
   const cwd = folderWith({ "s.yaml": TEXT });
   await splitbrain(SWEEP, { cwd });
   const rows = (): Promise<string[]> => page.locator(".is-ranking tbody tr").allTextContents();

@@ -1,13 +1,13 @@
 import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { sampled } from "../../cases.ts";
+import { sampled, slow } from "../../cases.ts";
 import { splitbrain } from "../cli.ts";
 import { folderWith } from "../hunting.ts";
 
 const SCRIPT = fileURLToPath(new URL("five-regions.mjs", import.meta.url));
 
-test("an independent script confirms the figures of the five-region experiment", async () => {
+test("an independent script confirms the figures of the five-region experiment", slow, async () => {
   const [cwd, runs] = [folderWith({}), sampled(1, 10)];
   const exitCode = async (command: string, flags: string) =>
     (await splitbrain([command, "experiments/five-regions", "--quiet", ...flags.split(" ")], { cwd })).code;
@@ -17,4 +17,4 @@ test("an independent script confirms the figures of the five-region experiment",
       expect(await exitCode("run", `--no-trace --seed ${seed} --set experiment.cell=${cell} --out ${cell}`)).toBe(0);
   // Three cells and four metrics, overall and in five slices.
   expect(execFileSync(process.execPath, [SCRIPT, cwd], { encoding: "utf8" })).toBe(`${3 * 4 * 6} figures confirmed\n`);
-}, 300_000);
+});

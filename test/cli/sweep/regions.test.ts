@@ -32,7 +32,7 @@ function project(more: string) {
   return { cwd, files, command, json, removeTable: () => rmSync(join(cwd, "rtt.csv")) };
 }
 
-test("a trace, a hunt's failure and a shrunk scenario do not need the table's file", async () => {
+test("a trace, a hunt's failure and a shrunk scenario do not need the table's file", slow, async () => {
   const { cwd, files, command, json, removeTable } = project("expect: { linearizable: true }\n");
   const first = await json("run", "s.yaml");
   expect((await command("hunt", "s.yaml", "--runs", "4")).code).toBe(1);

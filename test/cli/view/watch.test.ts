@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 import { expect, it } from "vitest";
 import { printed, splitbrain, start } from "../cli.ts";
 import { folderWith, moduleWith } from "../hunting.ts";
-import { slowCases } from "../../cases.ts";
+import { slow, slowCases } from "../../cases.ts";
 import { INVARIANT_THAT_HOLDS } from "../../checks.ts";
 
 const scenario = (more: string): string =>
@@ -32,39 +32,43 @@ function watching(cwd: string, ...words: string[]) {
   return { child, next, after };
 }
 
-it("run --watch follows a scenario, its table and its modules' imports, with the digests of fresh runs", async () => {
-  const text = scenario("protocol: ./mine.ts\ninvariants: ./checks.ts\ndisk: { sync: empirical(sync.csv) }");
-  const checks = (most: number): string =>
-    `import { defineInvariant } from "splitbrain";\nexport default [defineInvariant("few", (n) => n.reads <= ${most})];`;
-  const read = 'ctx.persist(); return ctx.reply(request, { type: "ok", value });';
-  const cwd = folderWith({
-    "editor/swap": "",
-    "s.yaml": text,
-    "sync.csv": "1ms\n",
-    "checks.ts": checks(1000),
-    "lib/value.ts": "export const value = 1;",
-    "mine.ts": `import { value } from "./lib/value.ts";\n${moduleWith(read, 'durable: ["reads"],')}`,
-  });
-  const { child, next, after } = watching(cwd, "run", "s.yaml");
-  const digests = new Set([(await next()).digest]);
-  const edits = { "s.yaml": `${text}seed: 2`, "sync.csv": "7ms\n", "lib/value.ts": "export const value = 2;" };
-  for (const [file, edited] of Object.entries(edits)) {
-    const { digest } = await after(file, edited);
-    expect(JSON.parse((await splitbrain(["run", "s.yaml", "--json"], { cwd })).stdout).digest).toBe(digest);
-    digests.add(digest);
-  }
-  expect(digests.size).toBe(4);
-  expect((await after("lib/value.ts", 'export * from "./new.ts";')).errors[0].message).toContain("./new.ts");
-  expect((await after("lib/new.ts", "export const value = 2;")).digest).toBe([...digests].at(-1));
-  rmSync(join(cwd, "s.yaml"));
-  expect((await next()).errors[0].message).toContain("there is no file");
-  expect((await after("s.yaml", text)).verdict).toBe("pass");
-  expect((await after("checks.ts", checks(0))).verdict).toBe("fail");
-  child.kill("SIGINT");
-  expect(await once(child, "close")).toEqual([1, null]);
-});
+it(
+  "run --watch follows a scenario, its table and its modules' imports, with the digests of fresh runs",
+  slow,
+  async () => {
+    const text = scenario("protocol: ./mine.ts\ninvariants: ./checks.ts\ndisk: { sync: empirical(sync.csv) }");
+    const checks = (most: number): string =>
+      `import { defineInvariant } from "splitbrain";\nexport default [defineInvariant("few", (n) => n.reads <= ${most})];`;
+    const read = 'ctx.persist(); return ctx.reply(request, { type: "ok", value });';
+    const cwd = folderWith({
+      "editor/swap": "",
+      "s.yaml": text,
+      "sync.csv": "1ms\n",
+      "checks.ts": checks(1000),
+      "lib/value.ts": "export const value = 1;",
+      "mine.ts": `import { value } from "./lib/value.ts";\n${moduleWith(read, 'durable: ["reads"],')}`,
+    });
+    const { child, next, after } = watching(cwd, "run", "s.yaml");
+    const digests = new Set([(await next()).digest]);
+    const edits = { "s.yaml": `${text}seed: 2`, "sync.csv": "7ms\n", "lib/value.ts": "export const value = 2;" };
+    for (const [file, edited] of Object.entries(edits)) {
+      const { digest } = await after(file, edited);
+      expect(JSON.parse((await splitbrain(["run", "s.yaml", "--json"], { cwd })).stdout).digest).toBe(digest);
+      digests.add(digest);
+    }
+    expect(digests.size).toBe(4);
+    expect((await after("lib/value.ts", 'export * from "./new.ts";')).errors[0].message).toContain("./new.ts");
+    expect((await after("lib/new.ts", "export const value = 2;")).digest).toBe([...digests].at(-1));
+    rmSync(join(cwd, "s.yaml"));
+    expect((await next()).errors[0].message).toContain("there is no file");
+    expect((await after("s.yaml", text)).verdict).toBe("pass");
+    expect((await after("checks.ts", checks(0))).verdict).toBe("fail");
+    child.kill("SIGINT");
+    expect(await once(child, "close")).toEqual([1, null]);
+  },
+);
 
-it("run --watch reloads what an async node imports", async () => {
+it("run --watch reloads what an async node imports", slow, async () => {
   const cwd = folderWith({
     "editor/swap": "",
     "lib/boot.ts": "export const a = 1;",
@@ -99,6 +103,7 @@ it("view --watch serves each new trace, and marks the last one as stale after an
 
 it.each(["hunt s.yaml", ...slowCases("hunt ./mine.ts", "sweep s.yaml")])(
   "%s --watch gives its workers each edit",
+  slow,
   async (line) => {
     const cwd = folderWith({
       "editor/swap": "",

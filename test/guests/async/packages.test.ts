@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
+import { slow } from "../../cases.ts";
 import { load, simulate } from "./support.ts";
 
 function open(name: string) {
@@ -28,7 +29,7 @@ test("yjs converges once a partition heals, and not before", () => {
   expect(run({ faults: [{ at: "300ms", isolate: "n1" }] }).verdict).not.toBe("pass");
 });
 
-test("happn-swim removes a crashed node, and adds it again when it returns", () => {
+test("happn-swim removes a crashed node, and adds it again when it returns", slow, () => {
   const run = open("swim");
   const { verdict, lines, digest } = run();
   expect(verdict).toBe("pass");

@@ -45,10 +45,14 @@ function score({ name, seeds, scenario, real }: Cell) {
   return { name, error, isFalseAlarm: mean(real.served) === 100 && gap("served") < 0 };
 }
 
-test.each(["tcp cut-client-7", "etcd cut-follower-4", "sentinel deaf-primary-12"])("%s is within 6 points", (name) => {
-  const cell = cellsIn("development").find((one) => one.name === name)!;
-  expect(score({ ...cell, seeds: 1 }).error).toBeLessThanOrEqual(6);
-});
+test.each(["tcp cut-client-7", "etcd cut-follower-4", "sentinel deaf-primary-12"])(
+  "%s is within 6 points",
+  slow,
+  (name) => {
+    const cell = cellsIn("development").find((one) => one.name === name)!;
+    expect(score({ ...cell, seeds: 1 }).error).toBeLessThanOrEqual(6);
+  },
+);
 
 test.for([
   ["development", 4.5],

@@ -1,6 +1,7 @@
 /** When a remote write becomes visible, against the closed forms, as clients observe it. */
 import { describe, expect, it } from "vitest";
 import { bundledScenarios } from "../../../sim/scenario/bundled.ts";
+import { slow } from "../../cases.ts";
 import { answered, completed, counted, expectQuoted, mean, staleShare, type Counted } from "../answers.ts";
 
 /** One-way latencies to the US, and the intervals, in milliseconds. */
@@ -35,7 +36,7 @@ describe("the delay until Europe's write is visible in the US", () => {
     ["vector", 1, FROM_EU, 0],
     ["vector", 2, FROM_EU, HEARTBEAT + STABILIZATION],
     ["scalar", 2, FROM_ASIA, HEARTBEAT + STABILIZATION],
-  ])("with %s and %i partitions is %i ms, plus at most %i", (dependencies, partitions, least, most) => {
+  ])("with %s and %i partitions is %i ms, plus at most %i", slow, (dependencies, partitions, least, most) => {
     const delays = delaysMs(dependencies, partitions);
     expect(Math.min(...delays)).toBeGreaterThanOrEqual(least);
     expect(Math.max(...delays)).toBeLessThanOrEqual(least + most + POLL);
@@ -61,7 +62,7 @@ function longestDelay(run: Counted, waitsForAsia: boolean): number {
   return Math.max(...writes.map(({ time }) => Math.max(...senders.map((from) => heardPast(from, time))) - time));
 }
 
-it("the question about an isolated region quotes true figures with other numbers", () => {
+it("the question about an isolated region quotes true figures with other numbers", slow, () => {
   const settings = [
     "faults.0.at=500ms",
     "faults.0.for=1200ms",

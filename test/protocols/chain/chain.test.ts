@@ -1,5 +1,6 @@
 /** What the paper says of its simulation (§5.1), by the bundled experiments. */
 import { expect, test } from "vitest";
+import { slow } from "../../cases.ts";
 import { run } from "../../runs.ts";
 import { load } from "../running.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
@@ -22,7 +23,7 @@ test("an update through three servers takes 94 ms, and a query 7 ms", () => {
   expect([median({ write: 1 }), median({ read: 1 })]).toEqual([94_000_000, 7_000_000]);
 });
 
-test("reads from any of three servers are worth it where 5 % are updates, and no more where 20 % are", () => {
+test("reads from any of three servers are worth it where 5 % are updates, and no more where 20 % are", slow, () => {
   const answered = (reads: string, write: number): number =>
     measured(
       "chain-throughput",

@@ -147,7 +147,7 @@ it("an EPaxos node must report the proposals that it may have forgotten as confl
 it.each([
   ["epaxos", 0],
   ["raft", 1],
-])("explore accepts %s with parallelSync", (protocol, timeouts) => {
+])("explore accepts %s with parallelSync", slow, (protocol, timeouts) => {
   const bounds = { operations: 1, timeouts, crashes: 1 };
   expect(explore({ version: 1, protocol, nodes: 2, options: { parallelSync: true }, explore: bounds }).verdict).toBe(
     "pass",

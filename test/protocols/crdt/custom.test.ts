@@ -7,7 +7,7 @@ import { Stream } from "../../../sim/kernel/stream.ts";
 import { Dice } from "../../../sim/scenario/random/dice.ts";
 import { LiveSession } from "../../../viz/live/worker/session.ts";
 import { actionFor } from "../../viz/live/play.ts";
-import { sampled } from "../../cases.ts";
+import { sampled, slow } from "../../cases.ts";
 import { counter, flag, orswot, register, rga } from "./custom-types.ts";
 
 const types = { counter, flag, orswot, register, rga };
@@ -22,7 +22,7 @@ function hunt(own: AnyProtocol, runs: number): Outcome {
   }
 }
 
-test.each(Object.entries(types))("a correct %s passes a hunt", (_, type) => {
+test.each(Object.entries(types))("a correct %s passes a hunt", slow, (_, type) => {
   const { kind, failures, message, operations } = hunt(type(), sampled(1, 100));
   expect([kind, failures, message]).toEqual(["pass", [], undefined]);
   expect(operations!.bareMerges).toBeGreaterThan(0);
@@ -43,6 +43,7 @@ test.each([
   ["flag", "count-not-saved", 6, /older state|`spec` returns true/],
 ] as const)(
   "a hunt shows the %s's bug %s in at most %i steps, which pass once it is fixed",
+  slow,
   (type, bug, steps, cause) => {
     const outcome = hunt(types[type](bug), 20);
     expect([outcome.kind, outcome.message]).toEqual(["fail", undefined]);
@@ -54,7 +55,7 @@ test.each([
   },
 );
 
-test("explore finds replicas that do not converge, and passes those that do", () => {
+test("explore finds replicas that do not converge, and passes those that do", slow, () => {
   const bounds = { nodes: 2, explore: { operations: 2, timeouts: 1, clients: 1 } };
   expect(explore({ version: 1, protocol: types.register("ties"), ...bounds }).verdict).toBe("fail");
   expect(explore({ version: 1, protocol: types.register(), ...bounds }).verdict).toBe("pass");

@@ -5,7 +5,7 @@ import { listingOf } from "../../../sim/data/listing.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
 import { run } from "../../runs.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
-import { dated } from "../../cases.ts";
+import { dated, slow } from "../../cases.ts";
 
 const JOINED = ["g-set", "2p-set", "or-set", "orswot", "lww-element-set"];
 const BY_OPERATION = ["g-set", "2p-set", "or-set", "lww-element-set", "rga", "fugue", "tree"];
@@ -38,7 +38,7 @@ function runWith(base: AnyProtocol, replaced: object, by: string) {
   return { result, listedPayloads };
 }
 
-test.each(forms)("%s by %s runs the same when a variant copies each result", (name, by) => {
+test.each(forms)("%s by %s runs the same when a variant copies each result", slow, (name, by) => {
   const base = protocols[`crdt-${name}`]!;
   const copying = {
     join: (...inputs: unknown[]) => structuredClone(base.rules.join(...inputs)),

@@ -10,7 +10,7 @@ import { epaxos } from "../../../protocols/epaxos/index.ts";
 import type { Message } from "../../../protocols/epaxos/messages.ts";
 import { Stream } from "../../../sim/kernel/stream.ts";
 import { withMutant, type AnyProtocol, type Step } from "../../../sim/protocol.ts";
-import { cases } from "../../cases.ts";
+import { cases, slow } from "../../cases.ts";
 import { RecordingCtx, request } from "../recorder.ts";
 
 class Node extends RecordingCtx<Message, Timer, Options, Rules> {
@@ -132,7 +132,7 @@ const seeds = fc.noShrink(fc.noBias(fc.nat()));
 
 it.each([3, 5, 7])(
   "the survivors among %i nodes execute every command, in the same order",
-  { timeout: 600_000 },
+  { ...slow, timeout: 600_000 },
   (size) => {
     const reached = new Set<string>();
     const agrees = fc.property(seeds, (seed) => {

@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { slow } from "../../cases.ts";
 import { emptyFolder, root, splitbrain } from "../../cli/cli.ts";
 import { read } from "../../house/source.ts";
 
@@ -25,7 +26,7 @@ test.each([
   ["my-raft", "one-ahead"],
   ["leaseguard", "no-limbo"],
   ["quorum-reads", "no-rinse"],
-])("`new extension %s` passes its scenario, and a hunt finds %s", async (name, mutant) => {
+])("`new extension %s` passes its scenario, and a hunt finds %s", slow, async (name, mutant) => {
   const cwd = emptyFolder();
   const codeOf = async (...words: string[]) => (await splitbrain(words, { cwd })).code;
   expect(await codeOf("new", "extension", name)).toBe(0);

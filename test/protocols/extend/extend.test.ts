@@ -5,6 +5,7 @@ import { protocols, run, withMutant, type AnyProtocol, type MessageOf, type Stat
 import { withInheritance } from "../../../sim/protocol/variants/inheritance.ts";
 import { promisesUnder } from "../../../sim/scenario/contract/guarantees.ts";
 import type { BundledTypes } from "../../../protocols/types.ts";
+import { slow } from "../../cases.ts";
 
 const runOf = (protocol: AnyProtocol, more: object = {}) =>
   run({ version: 2, protocol, duration: "2s", workload: { clients: 2, rate: "20/s" }, ...more });
@@ -27,7 +28,7 @@ const neverCommits = extend("raft", { name: "never-commits" }, (base) => ({
 const wrapped = (table: object = {}) =>
   Object.fromEntries(Object.entries(table).map(([name, code]) => [name, (...given: unknown[]) => code(...given)]));
 
-test.each(Object.keys(protocols))("wrapping every handler and send of %s keeps its digest", (name) => {
+test.each(Object.keys(protocols))("wrapping every handler and send of %s keeps its digest", slow, (name) => {
   const original = protocols[name]!;
   const passOn = (_: unknown, message: unknown, to: string, ctx: any) => ctx.send(to, message);
   const same = extend(
@@ -309,7 +310,7 @@ describe("a variant that is written with a spread", () => {
   const split = { nodes: 4, faults: [{ at: "700ms", for: "1s", partition: [["n1", "n2"], "rest"] }] };
   const mine = defineInvariant("mine", (node) => node.commitIndex < 1);
 
-  test("keeps the base's invariants, unless it omits and names them", () => {
+  test("keeps the base's invariants, unless it omits and names them", slow, () => {
     const violated = (fields: object) =>
       runOf({ ...half, ...fields }, split).violations.map(({ invariant }) => invariant);
     const [first] = violated({});

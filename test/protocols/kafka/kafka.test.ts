@@ -4,7 +4,7 @@ import { protocols } from "../../../protocols/index.ts";
 import { swarmPlan, swarmScenario } from "../../../sim/campaign/swarm/plan.ts";
 import { run } from "../../runs.ts";
 import { bundledScenarios } from "../../../sim/scenario/bundled.ts";
-import { sampled } from "../../cases.ts";
+import { sampled, slow } from "../../cases.ts";
 import { faultsFound } from "../running.ts";
 import { parse } from "../wire.ts";
 
@@ -140,7 +140,7 @@ faults: [{ at: 3s, leave: consumer-1 }, { at: 6s, join: consumer-2 }]`,
   it.each([
     ["stays down", "{ at: 900ms, crash: leader(__transaction_state-0) }"],
     ["loses its log", "{ at: 900ms, for: 100ms, crash: leader(__transaction_state-0) }"],
-  ])("never ends a transaction whose only coordinator %s, which violates an invariant", (_, fault) => {
+  ])("never ends a transaction whose only coordinator %s, which violates an invariant", slow, (_, fault) => {
     const { result } = run(
       parse(`version: 1
 protocol: kafka
@@ -238,7 +238,7 @@ describe("a hunt", () => {
     ["enableIdempotence", "false", "no duplicates"],
   ];
 
-  it.each(unsafe.slice(0, sampled(3, unsafe.length)))("finds what %s=%s gives up: %s", (option, value, by) => {
+  it.each(unsafe.slice(0, sampled(3, unsafe.length)))("finds what %s=%s gives up: %s", slow, (option, value, by) => {
     const plan = { ...swarmPlan("kafka", protocols), overrides: [{ path: `options.${option}`, value }] };
     const isCaught = (seed: number) =>
       faultsFound(run(swarmScenario(plan, { index: 0, seed }, protocols), { purpose: "search" }).result).includes(by);

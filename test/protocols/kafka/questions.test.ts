@@ -1,6 +1,7 @@
 /** The figures in the bundled answers equal counts made from messages and the history, without the model's events. */
 import { expect, it } from "vitest";
 import { bundledScenarios } from "../../../sim/scenario/bundled.ts";
+import { slow } from "../../cases.ts";
 import { bundled } from "../running.ts";
 import { parse, record, type Recording } from "../wire.ts";
 
@@ -143,7 +144,7 @@ const questions = bundled("kafka").filter((name) => parse(bundledScenarios[name]
 it("every Kafka question has an independent count", () =>
   expect(questions.toSorted()).toEqual(Object.keys(counts).sort()));
 
-it.each(questions)("%s quotes true figures, with and without its change", (name) => {
+it.each(questions)("%s quotes true figures, with and without its change", slow, (name) => {
   const scenario = parse(bundledScenarios[name]!);
   const { answer, changed } = scenario.question!;
   const quoted = [...answer.matchAll(/\{([\w.]+)/g)].map(([, metric]) => metric);

@@ -1,12 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { run } from "../../../sim/index.ts";
+import { slow } from "../../cases.ts";
 
 const fiveNodes = (options: object, more: object = {}) =>
   run({ version: 1, protocol: "multi-paxos", nodes: 5, duration: "1500ms", options, ...more });
 
 describe("flexible quorums", () => {
   // Flexible Paxos: a leader needs Q2 nodes to commit, and an election needs Q1 = N - Q2 + 1.
-  it.each([1, 2, 3, 4])("of %i in phase 2 commit with that many nodes, and not with fewer", (phase2Quorum) => {
+  it.each([1, 2, 3, 4])("of %i in phase 2 commit with that many nodes, and not with fewer", slow, (phase2Quorum) => {
     const writesWith = (running: number) =>
       fiveNodes(
         { phase2Quorum },

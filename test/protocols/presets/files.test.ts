@@ -9,7 +9,7 @@ import { load } from "../../../sim/scenario/load.ts";
 import { entriesOf } from "../../../sim/configuration/files.ts";
 import { FileProblem } from "../../../sim/configuration/formats/text.ts";
 import { systemsOf } from "../../../sim/scenario/presets/recognize.ts";
-import { cases } from "../../cases.ts";
+import { cases, slow } from "../../cases.ts";
 import { expectInSchema, schema } from "../../cli/result-schema.ts";
 import { loadPreset } from "./support.ts";
 import { FILES, SECRET } from "./configurations.ts";
@@ -86,7 +86,7 @@ test.each([
   expect(withFile(preset, text, {}, "", 2).world.nodes).toHaveLength(size);
 });
 
-test("the limits cover includes, their cycles and aliases", () => {
+test("the limits cover includes, their cycles and aliases", slow, () => {
   const half = `#${"-".repeat(300_000)}\n`;
   const doubling = Object.fromEntries(
     Array.from({ length: 30 }, (_, at) => [`f${at}`, `include f${at + 1}\ninclude f${at + 1}`]),

@@ -51,7 +51,7 @@ it("what-a-failover-costs prints the lost writes and the median latency of both 
   expectWithin2Percent(printedSeconds(question?.changed), medianLatency(after));
 });
 
-it("one-backup-stops-all prints the longest time without a successful write in both runs", () => {
+it("one-backup-stops-all prints the longest time without a successful write in both runs", slow, () => {
   const { question, before, after } = observeQuestion("one-backup-stops-all");
   expectWithin2Percent(printedSeconds(question?.answer), longestGap(before.acknowledged));
   expectWithin2Percent(printedSeconds(question?.changed), longestWait(after));

@@ -1,6 +1,7 @@
 /** The replication modes against what the MySQL, Redis and Patroni manuals say. */
 import { describe, expect, it } from "vitest";
 import { run } from "../../../sim/index.ts";
+import { slow } from "../../cases.ts";
 import { load } from "../running.ts";
 import { longestGap, observe } from "./history.ts";
 
@@ -19,7 +20,7 @@ const bundled = (name: string): string => load(`scenarios/${name}.yaml`).source;
 const seconds = (nanoseconds: number): number => nanoseconds / 1e9;
 
 describe("asynchronous replication", () => {
-  it.each(["100ms", "1s"])("loses only the writes in flight, with a heartbeat of %s", (heartbeat) => {
+  it.each(["100ms", "1s"])("loses only the writes in flight, with a heartbeat of %s", slow, (heartbeat) => {
     const { lost } = observe(
       cluster(
         `replication: asynchronous, fencing: false, heartbeat: ${heartbeat}, deadAfter: 2s`,
@@ -102,7 +103,7 @@ describe("a synchronous standby", () => {
     expect(longestGap(acknowledged)).toBeGreaterThan(3);
   });
 
-  it("keeps the writes that semi-synchronous replication loses when two databases crash", () => {
+  it("keeps the writes that semi-synchronous replication loses when two databases crash", slow, () => {
     const source = bundled("primary-backup/synchronous-standby");
     expect(observe(source).lost).toEqual([]);
     const { lost } = observe(source, { "options.replication": "semi-synchronous" });
@@ -119,17 +120,21 @@ it("reads succeed while synchronous writes are blocked, and do not see those wri
   expect(operations.find(({ f }) => f === "read")).toMatchObject({ outcome: "ok", output: [1] });
 });
 
-it("the Redis outage is a split brain: after the promotion, three clients keep their writes and two lose them", () => {
-  const { acknowledged, lost } = observe(bundled("outages/redis-sentinel-2013"));
-  const clientsBetween = (writes: typeof lost, from: number, to: number): string[] => {
-    const during = writes.filter(({ invokedAt }) => seconds(invokedAt) > from && seconds(invokedAt) < to);
-    return [...new Set(during.map(({ client }) => client))].sort();
-  };
-  const kept = acknowledged.filter((write) => !lost.includes(write));
-  expect(clientsBetween(lost, 1, 7)).toEqual(["c1", "c2", "c3", "c4", "c5"]);
-  expect(clientsBetween(lost, 10, 16)).toEqual(["c1", "c2"]);
-  expect(clientsBetween(kept, 10, 16)).toEqual(["c3", "c4", "c5"]);
-});
+it(
+  "the Redis outage is a split brain: after the promotion, three clients keep their writes and two lose them",
+  slow,
+  () => {
+    const { acknowledged, lost } = observe(bundled("outages/redis-sentinel-2013"));
+    const clientsBetween = (writes: typeof lost, from: number, to: number): string[] => {
+      const during = writes.filter(({ invokedAt }) => seconds(invokedAt) > from && seconds(invokedAt) < to);
+      return [...new Set(during.map(({ client }) => client))].sort();
+    };
+    const kept = acknowledged.filter((write) => !lost.includes(write));
+    expect(clientsBetween(lost, 1, 7)).toEqual(["c1", "c2", "c3", "c4", "c5"]);
+    expect(clientsBetween(lost, 10, 16)).toEqual(["c1", "c2"]);
+    expect(clientsBetween(kept, 10, 16)).toEqual(["c3", "c4", "c5"]);
+  },
+);
 
 it("the other controllers finish a failover if the one that began it crashes", () => {
   const { expectations } = run({

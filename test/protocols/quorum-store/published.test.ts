@@ -9,7 +9,7 @@ import { sweep } from "../../../sim/campaign/sweep/sweep.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import { protocols } from "../../../protocols/index.ts";
 import { bundledContext } from "../../scenario/bundled.ts";
-import { isNightly, slowCases } from "../../cases.ts";
+import { isNightly, slow, slowCases } from "../../cases.ts";
 
 const folder = new URL("../../../scenarios/experiments/", import.meta.url);
 const textOf = (file: string): string => readFileSync(new URL(file, folder), "utf8");
@@ -48,7 +48,7 @@ function toleranceOf(share: number): number {
 }
 
 describe("partial quorums", () => {
-  it("miss the last k versions as often as the closed form says", async () => {
+  it("miss the last k versions as often as the closed form says", slow, async () => {
     const all = await besides("k-staleness", "duration: 60s", `duration: ${READS / 100}s`);
     expect(all.length).toBe(15);
     for (const { mean, published, metric, settings } of all)

@@ -1,7 +1,7 @@
 /** The table in "Causal Consistency and Read and Write Concerns" of MongoDB's manual. */
 import { describe, expect, it } from "vitest";
 import { bundledScenarios } from "../../../sim/scenario/bundled.ts";
-import { sampled } from "../../cases.ts";
+import { sampled, slow } from "../../cases.ts";
 import { answered, completed, counted, expectQuoted, latencyOf, percentile } from "../answers.ts";
 import { faultsFound, runFile } from "../running.ts";
 
@@ -21,7 +21,7 @@ const table = [
 ];
 
 describe("causal sessions with two primaries", () => {
-  it.each(table)("read concern $readConcern and w: $w lose exactly $lost", ({ readConcern, w, lost }) => {
+  it.each(table)("read concern $readConcern and w: $w lose exactly $lost", slow, ({ readConcern, w, lost }) => {
     const overrides = [
       { path: "options.readConcern", value: readConcern },
       { path: "options.w", value: w },

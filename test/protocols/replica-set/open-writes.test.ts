@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { isOpen, withClosed, withOpened, type OpenWrites } from "../../../protocols/replica-set/open-writes.ts";
 import { run } from "../../../sim/index.ts";
+import { slow } from "../../cases.ts";
 
 test("ranges of open writes hold the same numbers as a set", () => {
   fc.assert(
@@ -20,7 +21,7 @@ test("ranges of open writes hold the same numbers as a set", () => {
   );
 });
 
-test("a write's size does not grow with the writes that an outage leaves open", () => {
+test("a write's size does not grow with the writes that an outage leaves open", slow, () => {
   const bytesAt = (rate: number) =>
     run(`{ version: 1, protocol: mongodb, duration: 6s, workload: { rate: ${rate}/s, operations: [write] },
       faults: [{ at: 2s, isolate: primary }] }`).metrics["bytes.perOperation"]!;

@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
+import { slow } from "../../cases.ts";
 import { bundled, runFile } from "../running.ts";
 
-it.each(["sharded-transactions", "multi-paxos"].flatMap(bundled))("%s passes", (name) => {
+it.each(["sharded-transactions", "multi-paxos"].flatMap(bundled))("%s passes", slow, (name) => {
   expect(runFile(`scenarios/${name}.yaml`).expectations.filter(({ verdict }) => verdict !== "pass")).toEqual([]);
 });
 

@@ -1,5 +1,6 @@
 /** The example has a round trip of 300 ms. */
 import { expect, test } from "vitest";
+import { slow } from "../../cases.ts";
 import { runPreset } from "../presets/support.ts";
 import { runFile } from "../running.ts";
 
@@ -47,7 +48,7 @@ test("an abort for a conflict is an answer", () => {
   expect(metrics).toMatchObject({ availability: 1, "outages.count": 0 });
 });
 
-test("sharded transactions are unavailable while no shard can commit", () => {
+test("sharded transactions are unavailable while no shard can commit", slow, () => {
   const { metrics } = runPreset(
     "sharded-transactions",
     "duration: 20s\nworkload: { rate: 10/s }\nfaults: [{ at: 4s, for: 7s, pause: all }]",

@@ -4,7 +4,7 @@ import { incidentLines } from "../../../sim/cli/run/incident.ts";
 import { verdictSentence } from "../../../sim/cli/run/verdict.ts";
 import { bundled, load } from "../../protocols/running.ts";
 import { type InputError, run } from "../../../sim/index.ts";
-import { isNightly } from "../../cases.ts";
+import { isNightly, slow } from "../../cases.ts";
 
 const scenario = {
   version: 1,
@@ -97,7 +97,7 @@ const runElsewhere = ["outages/kafka-2013"];
 
 describe.each(bundled("outages"))("%s", (name) => {
   const seeds = isNightly ? [1, 2, 3, 4, 5] : runElsewhere.includes(name) ? [] : [1];
-  test.each(seeds)("reproduces the outage with seed %i, and its fix works", (seed) => {
+  test.each(seeds)("reproduces the outage with seed %i, and its fix works", slow, (seed) => {
     const { verdict, expectations, cured } = run(name, { seed });
     const unmet = [...expectations, ...(cured?.expectations ?? [])].filter((one) => one.verdict !== "pass");
     expect([verdict, cured?.verdict, unmet]).toEqual(["pass", "pass", []]);

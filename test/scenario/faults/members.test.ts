@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { scenarios } from "../../../sim/index.ts";
 import type { DrawnFault } from "../../../sim/scenario/random/schedule.ts";
+import { slow } from "../../cases.ts";
 import { run } from "../../runs.ts";
 import { parse } from "../drawn.ts";
 import { mistakes } from "../support.ts";
@@ -47,7 +48,7 @@ test("they are drawn only if they are named, and their runs are ordinary ones", 
   ]);
 });
 
-test("scenarios that are drawn for a protocol have what it says that it copes with", () => {
+test("scenarios that are drawn for a protocol have what it says that it copes with", slow, () => {
   const kinds = (protocol: string): string[] => {
     const sample = fc.sample(scenarios(protocol), { numRuns: 60, seed: 5 });
     const found = new Set(sample.flatMap(({ faults = [] }) => faults.flatMap((fault) => Object.keys(fault))));

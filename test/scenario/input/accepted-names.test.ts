@@ -8,6 +8,7 @@ import { protocols } from "../../../protocols/index.ts";
 import { protocolEntry } from "../../../sim/reference/protocol-entry.ts";
 import { scenarioTypes } from "../../../sim/reference/scenario-types.ts";
 import { load } from "../../../sim/scenario/load.ts";
+import { slow } from "../../cases.ts";
 import { emptyFolder, splitbrain } from "../../cli/cli.ts";
 import { read, ROOT } from "../../house/source.ts";
 import { bundled } from "../bundled.ts";
@@ -111,21 +112,25 @@ function compilerErrors(files: readonly string[], ...flags: string[]): string {
   return stdout + stderr;
 }
 
-test("tsc accepts every bundled scenario and spelling, and rejects what the loader does", { timeout: 600_000 }, () => {
-  const all = entries.map(spellingsOf);
-  const files = bundled.map(([, text]) => parse(text, { merge: true })).filter(({ protocol }) => protocol);
-  const valid = [
-    { protocol: "raft" },
-    ...files,
-    ...FIRST_FILES,
-    ...all.flatMap(({ usual, equal }) => [usual, ...equal.flat()]),
-  ];
-  const call = (scenario: object): string => `defineScenario(${JSON.stringify(scenario)});`;
-  const wrong = [...MISTAKES, ...all.flatMap(({ refused }) => refused.slice(0, 1))];
-  for (const scenario of MISTAKES) expect(() => loaded(scenario)).toThrow(/./);
-  const lines = [...valid.map(call), ...wrong.map((one) => `// @ts-expect-error\n${call(one)}`)];
-  expect(compilerErrors([['import { defineScenario } from "splitbrain";', ...lines].join("\n")])).toBe("");
-});
+test(
+  "tsc accepts every bundled scenario and spelling, and rejects what the loader does",
+  { ...slow, timeout: 600_000 },
+  () => {
+    const all = entries.map(spellingsOf);
+    const files = bundled.map(([, text]) => parse(text, { merge: true })).filter(({ protocol }) => protocol);
+    const valid = [
+      { protocol: "raft" },
+      ...files,
+      ...FIRST_FILES,
+      ...all.flatMap(({ usual, equal }) => [usual, ...equal.flat()]),
+    ];
+    const call = (scenario: object): string => `defineScenario(${JSON.stringify(scenario)});`;
+    const wrong = [...MISTAKES, ...all.flatMap(({ refused }) => refused.slice(0, 1))];
+    for (const scenario of MISTAKES) expect(() => loaded(scenario)).toThrow(/./);
+    const lines = [...valid.map(call), ...wrong.map((one) => `// @ts-expect-error\n${call(one)}`)];
+    expect(compilerErrors([['import { defineScenario } from "splitbrain";', ...lines].join("\n")])).toBe("");
+  },
+);
 
 const CALLS = `import * as sb from "splitbrain";
 const invariants = [{ name: "a", summary: "", onEnd: () => undefined }];
@@ -162,7 +167,7 @@ export interface Ranked extends sb.Request { readonly level: number }
 // @ts-expect-error
 sb.run(sb.defineScenario({ version: 2, protocol: "raft" }), { invariants }).metric("failover.tim");`;
 
-test("the manual's complete modules compile under strict", { timeout: 600_000 }, () => {
+test("the manual's complete modules compile under strict", { ...slow, timeout: 600_000 }, () => {
   const pages = readdirSync(join(ROOT, "scenarios/manual"), { recursive: true, encoding: "utf8" });
   const modules = [
     "README.md",

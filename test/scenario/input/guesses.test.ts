@@ -13,6 +13,7 @@ import { Reader } from "../../../sim/scenario/reading/reader.ts";
 import { readers } from "../../../sim/scenario/reading/readers.ts";
 import type { FileShape } from "../../../sim/scenario/reading/shape.ts";
 import { USUAL_WORDS } from "../../../sim/scenario/reading/usual-words.ts";
+import { slow } from "../../cases.ts";
 import { bundledContext } from "../bundled.ts";
 import { mistakesIn } from "../support.ts";
 import { NEAREST_PROTOCOLS } from "../../../sim/scenario/presets/names.ts";
@@ -148,7 +149,7 @@ function* examplesIn(shape: FileShape): Generator<readonly [FileShape, string]> 
   if (shape.type === "fault") for (const kind of Object.entries(shape.kinds)) yield [shape, faultExample(...kind)];
 }
 
-test("the example of every key and fault of every protocol has the right shape", () => {
+test("the example of every key and fault of every protocol has the right shape", slow, () => {
   const seen = new Set<string>();
   for (const [name, protocol] of Object.entries(protocols))
     for (const [shape, example] of examplesIn(scenarioShape(protocol, [name]))) {

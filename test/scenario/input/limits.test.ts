@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { slow } from "../../cases.ts";
 import { mistakes, mistakesIn, scenarioOf } from "../support.ts";
 
 describe("what no machine would come to the end of is refused at once", () => {
@@ -61,7 +62,7 @@ describe("a quote or a bracket that nothing closes is told where it opens", () =
 describe("the values of an experiment", () => {
   const values = (count: number, wrong: string): string =>
     `experiment:\n  stop: election.won\n  vary:\n    options.preVote: [true, false]\n    network.latency:\n${Array.from({ length: count }, (_, at) => `      - ${at === count - 1 ? wrong : `${at}us`}\n`).join("")}`;
-  it("are all read in their places, however many there are", () => {
+  it("are all read in their places, however many there are", slow, () => {
     expect(scenarioOf(values(800, "1s")).experiment?.axes.map((axis) => axis.values.length)).toEqual([2, 800]);
     expect(mistakes(values(800, "1parsec"))).toEqual(["807:10 `parsec` is not a unit of a duration"]);
   });

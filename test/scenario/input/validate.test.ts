@@ -7,6 +7,7 @@ import { scenarioJsonSchema } from "../../../sim/scenario/reading/json-schema.ts
 import { parseDuration } from "../../../sim/scenario/values/quantities.ts";
 import type { FileShape } from "../../../sim/scenario/reading/shape.ts";
 import { writtenText } from "../../../sim/scenario/reading/written.ts";
+import { slow } from "../../cases.ts";
 import { mistakes, scenarioOf } from "../support.ts";
 
 interface Options {
@@ -111,7 +112,7 @@ describe("the map shape", () => {
     expect(writtenText({ type: "map", values: { type: "duration" } }, { eu: 2e7 })).toBe("{ eu: 20ms }");
   });
 
-  test("the JSON Schema checks its values, and accepts days", () => {
+  test("the JSON Schema checks its values, and accepts days", slow, () => {
     const accepts = new Ajv({ strict: false }).compile(scenarioJsonSchema([store]));
     const options = ["{ N: 2, lease: 10d }", "{ N: { us: 2 } }", "{ N: { us: 0 } }", "{ N: {} }"];
     const results = options.map((text) => accepts({ version: 1, protocol: "store", options: parse(text) }));

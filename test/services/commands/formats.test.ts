@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { readRecord } from "../../../sim/guests/contract/records.ts";
 import { markedIn } from "../../../sim/services/host/code-facts.ts";
 import { readJunit } from "../../../sim/services/host/commands/junit.ts";
-import { cases } from "../../cases.ts";
+import { cases, slow } from "../../cases.ts";
 
 const written = (name: string): string => readFileSync(new URL(`written/${name}`, import.meta.url), "utf8");
 
@@ -42,7 +42,7 @@ test("a failure without a message of its own is described by its text, and a hos
   ]);
 });
 
-test("other XML, and a damaged report, are no report", () => {
+test("other XML, and a damaged report, are no report", slow, () => {
   expect(readJunit("<coverage><testsuite/></coverage>")).toBeUndefined();
   expect(readJunit(`<testsuite>${"<a>".repeat(20_000)}`)).toBeUndefined();
   const xml = written("pytest.xml");

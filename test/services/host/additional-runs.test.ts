@@ -125,7 +125,7 @@ test("a test that fails in any longer run does not fail the hunt", { ...slow, ti
   expect(seeds(30).some((seed) => isDiscarded(run(seed)))).toBe(true);
 });
 
-test("a pass states its longest outage, and the timers beyond it", async () => {
+test("a pass states its longest outage, and the timers beyond it", slow, async () => {
   const faults = [{ at: "100ms", for: "2.9s", pause: "api-1" }, { random: { kinds: ["slow"] } }];
   const cwd = projectOf(LOCK, { faults });
   const { stdout } = await splitbrain(["hunt", "s.yaml", "--runs", "5", "--workers", "1"], { cwd });
@@ -142,7 +142,7 @@ test("a pass says that its long runs had a later deadline", { ...slow, timeout: 
   expect(stdout.replace(/\s+/g, " ")).toMatch(/deadline of recovers to \S+ in 1 run with longFaults/);
 });
 
-test("a reset at a reliable service fails the hunt, unless it has `resets: false`", { timeout: 300_000 }, async () => {
+test("a reset at a reliable service fails the hunt, unless it has `resets: false`", slow, async () => {
   const cwd = projectOf(RETRY);
   const { run } = await huntOf(cwd);
   const seed = seeds(40).findLast((one) => run(one).failures[0]?.resetService);
@@ -206,7 +206,7 @@ test.each([
   }
 });
 
-test("the connections between the other services and their clients are still reset", async () => {
+test("the connections between the other services and their clients are still reset", slow, async () => {
   const { run, faults } = await huntOf(projectOf(RETRY));
   const outcomes = seeds(45)
     .filter((one) => faults(one).some((fault) => "reset" in fault))

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse as parseYaml } from "yaml";
 import { journalLine } from "../../../sim/campaign/journal/journal.ts";
+import { slow } from "../../cases.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { folders } from "../../guests/async/support.ts";
 
@@ -53,19 +54,23 @@ async function hunt(name: string, scenario: object, firstSeed: number, runs: num
   return { code, ...JSON.parse(stdout) };
 }
 
-test("a hunt finds a read that is served too early, and shrinks it to a file that the fixed store passes", async () => {
-  const { failures } = await hunt("early", store({ EARLY: 1 }), BURST_SEED, 1);
-  expect(failures).toMatchObject([{ name: "linearizable", reproduced: true }]);
+test(
+  "a hunt finds a read that is served too early, and shrinks it to a file that the fixed store passes",
+  slow,
+  async () => {
+    const { failures } = await hunt("early", store({ EARLY: 1 }), BURST_SEED, 1);
+    expect(failures).toMatchObject([{ name: "linearizable", reproduced: true }]);
 
-  const file = join(".splitbrain", `early-seed${BURST_SEED}.failure.yaml`);
-  const { workload, faults } = parseYaml(readFileSync(join(folder, file), "utf8"));
-  expect(faults).toHaveLength(1);
-  expect(workload.script.length).toBeLessThanOrEqual(5);
+    const file = join(".splitbrain", `early-seed${BURST_SEED}.failure.yaml`);
+    const { workload, faults } = parseYaml(readFileSync(join(folder, file), "utf8"));
+    expect(faults).toHaveLength(1);
+    expect(workload.script.length).toBeLessThanOrEqual(5);
 
-  const exitCode = async (...flags: string[]) => (await splitbrain(["run", file, ...flags], { cwd: folder })).code;
-  expect(await exitCode()).toBe(1);
-  expect(await exitCode("--set", "services.kv.env={ SLOW: 1 }")).toBe(0);
-});
+    const exitCode = async (...flags: string[]) => (await splitbrain(["run", file, ...flags], { cwd: folder })).code;
+    expect(await exitCode()).toBe(1);
+    expect(await exitCode("--set", "services.kv.env={ SLOW: 1 }")).toBe(0);
+  },
+);
 
 test("a burst that overloads a correct store fails no deadline", async () => {
   const deadlines = { linearizable: true, progress: { within: "1s" }, recovers: { within: "1s" } };

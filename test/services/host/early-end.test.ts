@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { slow } from "../../cases.ts";
 import { run } from "../../runs.ts";
 import { folders } from "../../guests/async/support.ts";
 import { project } from "./support.ts";
@@ -28,7 +29,7 @@ function search(more: object) {
   return [result.verdict, Math.floor(result.virtualTimeNs / 1e9)];
 }
 
-test.each(["test.mjs", "check.mjs"])("a search with %s ends after the final reads, and checks them", (file) => {
+test.each(["test.mjs", "check.mjs"])("a search with %s ends after the final reads, and checks them", slow, (file) => {
   expect(search({ test: file })).toEqual(["pass", 11]);
   expect(search({ test: file, faults: [{ at: "2500ms", for: "100ms", kill: "kv" }] })).toEqual(["fail", 11]);
 });

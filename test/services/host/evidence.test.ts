@@ -3,6 +3,7 @@ import { readdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { withoutIds } from "../../../sim/services/verdict/test-calls.ts";
+import { slow } from "../../cases.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { ROOT } from "../../house/source.ts";
 import { folders } from "../../guests/async/support.ts";
@@ -152,7 +153,7 @@ test.each([
   ["awaited", undefined],
   ["conflicts", undefined],
   ["denied", undefined],
-] as const)("the pass of the test %s is qualified by: %s", (name, text) => {
+] as const)("the pass of the test %s is qualified by: %s", slow, (name, text) => {
   const { verdict, unchecked } = run(name);
   expect([verdict, unchecked?.[0]?.text]).toEqual(["pass", text]);
 });
@@ -223,7 +224,7 @@ test("errors are grouped without their ids, but with their addresses and statuse
   );
 });
 
-test("a shrunk failure passes once the bug is fixed", { timeout: 300_000 }, async () => {
+test("a shrunk failure passes once the bug is fixed", slow, async () => {
   const cwd = folder;
   expect((await splitbrain(["hunt", "leak.yaml", "--workers", "1", "--out", "found"], { cwd })).code).toBe(1);
   const file = `found/${readdirSync(join(folder, "found")).find((name) => name.endsWith(".failure.yaml"))}`;

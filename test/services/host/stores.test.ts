@@ -77,6 +77,7 @@ const detailOf = ({ expectations }: Result, name: string) => expectations.find((
 
 test.each(["refuse", "redirect"])(
   "every operation reaches the primary if the backups %s, and it is `leader`",
+  slow,
   (mode) => {
     const { verdict, metrics, faults } = simulate(store(mode, isolation));
     expect([verdict, faults[0]?.nodes]).toEqual(["pass", ["kv-1"]]);
@@ -148,7 +149,7 @@ test("a wrong template is no lost write: the workload does not start, and the re
   expect(detailOf(result, "startup")).toContain('HTTP 200 “{"data":"999999"}”; give `read` the key `value: data`');
 });
 
-test("named services with their own ports are one cluster, and `converged` compares all of them", () => {
+test("named services with their own ports are one cluster, and `converged` compares all of them", slow, () => {
   const replica = (PORT: number) => ({
     run: "store.mjs",
     ports: PORT,
@@ -166,7 +167,7 @@ test("named services with their own ports are one cluster, and `converged` compa
   expect(alone.unchecked?.[0]?.text).toContain("compared a only with itself");
 });
 
-test("under `converged`, later writes do not hide those that a backup missed", () => {
+test("under `converged`, later writes do not hide those that a backup missed", slow, () => {
   // The store never resends a copy.
   const faults = [{ at: "500ms", for: "4s", isolate: "kv-3" }];
   const scenario = store("local", { duration: undefined, faults, expect: { converged: true } });

@@ -29,7 +29,7 @@ test("verify throws the assertion, its line, the faults, the log and a command",
   expect(error.stack).toContain(`${join(cwd, "shop.sim.ts")}:17:`);
 });
 
-test("explain names the worker's line for its last request before the kill", { timeout: 300_000 }, async () => {
+test("explain names the worker's line for its last request before the kill", slow, async () => {
   const { cwd } = await newShop();
   const { stdout } = await splitbrain(["explain", "shop.yaml", "--set", `faults=${KILL}`, "--runs", "0"], { cwd });
   expect(stdout).toMatch(/POST \/charges\/[^]*?↳ shop\/worker\.ts:6\b/);

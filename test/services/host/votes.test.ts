@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { splitbrain } from "../../cli/cli.ts";
 import { folders } from "../../guests/async/support.ts";
-import { isNightly, slowCases } from "../../cases.ts";
+import { isNightly, slow, slowCases } from "../../cases.ts";
 
 /** Raft's elections among three nodes, without a log. */
 const SERVER = `import fs from "node:fs"; import { createServer } from "node:http";
@@ -51,6 +51,7 @@ const HUNT = `hunt s.yaml --seed ${isNightly ? 1 : 15} --runs 32 --workers 1 --j
 
 test.each([["forgotten", [expect.stringContaining("election safety")]], ...slowCases(["stored", []])])(
   "a hunt finds two leaders in one term only if a restart loses the vote: %s",
+  slow,
   async (vote, expected) => {
     const args = [...HUNT, "--set", `services.kv.env.VOTE=${vote}`];
     const { failures } = JSON.parse((await splitbrain(args, { cwd })).stdout);

@@ -37,7 +37,7 @@ serverTest(
     expect(broken.stdout).toContain("Duplicate work");
     expect(await call("run", ...flags, ...withEnv("FIXED"))).toMatchObject({ code: 0 });
   },
-  { skip, timeout: 300_000 },
+  { ...slow, skip },
 );
 
 serverTest(

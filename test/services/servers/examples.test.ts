@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
-import { dated, isNightly, sampled } from "../../cases.ts";
+import { dated, isNightly, sampled, slow } from "../../cases.ts";
 import { emptyFolder, splitbrain } from "../../cli/cli.ts";
 import { installPackages, projects, serverTest } from "./support.ts";
 
@@ -74,7 +74,7 @@ for (const [name, service, message] of isNightly ? examples : []) {
   });
 }
 
-test("offline-sync's report shows the pull that skips a change, and its fix passes", { timeout: 300_000 }, async () => {
+test("offline-sync's report shows the pull that skips a change, and its fix passes", slow, async () => {
   const parent = emptyFolder();
   await splitbrain(["new", "example", "offline-sync"], { cwd: parent });
   const cwd = join(parent, "offline-sync");
@@ -88,7 +88,7 @@ test("offline-sync's report shows the pull that skips a change, and its fix pass
   expect((await splitbrain([...run, "--set", "services.device.env.FIXED=1"], { cwd })).code).toBe(0);
 });
 
-test("a hunt's report lists the WebSocket messages", { timeout: 300_000 }, async () => {
+test("a hunt's report lists the WebSocket messages", slow, async () => {
   const parent = emptyFolder();
   await splitbrain(["new", "example", "offline-sync"], { cwd: parent });
   const cwd = join(parent, "offline-sync");

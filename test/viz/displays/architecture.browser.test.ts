@@ -3,7 +3,7 @@ import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { emptyFolder, outcomeOf, printed, start } from "../../cli/cli.ts";
 import { barriersOn } from "../layout/access.ts";
-import { browserTest, serveViewer } from "../browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn, replayDrawn } from "../idle.ts";
 import { LAPTOP, press, skip } from "../live/hands.ts";
 
@@ -28,7 +28,7 @@ const arrows = (page: Page): Promise<string[]> =>
 
 const box = (page: Page, name: string) => page.locator(`.box:has(b:text-is("${name}"))`);
 
-browserTest(
+slowBrowserTest(
   "the replay draws an architecture's boxes and backlogs, and a box opens into its nodes",
   async (page) => {
     // Three writes reach the topic while its only consumer is paused.
@@ -61,7 +61,7 @@ browserTest(
   LAPTOP,
 );
 
-browserTest(
+slowBrowserTest(
   "in a live architecture, a node's menu opens from its box, and a change waits while its consumer is down",
   async (page) => {
     await viewing(page, ["architectures/retry-queue", "--live"], "", async () => {

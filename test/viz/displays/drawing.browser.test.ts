@@ -2,7 +2,7 @@
 import { expect } from "vitest";
 import { run as runScenario } from "../../runs.ts";
 import { parse } from "../../determinism/scenarios.ts";
-import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";
+import { serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn } from "../idle.ts";
 
 function traceOf(text: string): Uint8Array {
@@ -11,7 +11,7 @@ function traceOf(text: string): Uint8Array {
   return Buffer.concat(chunks);
 }
 
-browserTest(
+slowBrowserTest(
   "the cluster's picture has what nodes hold, zones with their names, and a crowd in numbers",
   async (page) => {
     const workload = "workload: { clients: 1, rate: 40/s, keys: { count: 2 }, operations: { write: 1 } }";

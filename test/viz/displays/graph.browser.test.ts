@@ -1,12 +1,12 @@
 // @module-tag browser
 import { expect } from "vitest";
 import { barriersOn } from "../layout/access.ts";
-import { browserTest, serveViewer } from "../browser.ts";
+import { serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn } from "../idle.ts";
 import { run } from "../../runs.ts";
 import { load } from "../../protocols/running.ts";
 
-browserTest("the replay of a fork opens on the blocks, with one row for each branch", async (page) => {
+slowBrowserTest("the replay of a fork opens on the blocks, with one row for each branch", async (page) => {
   const chunks: Uint8Array[] = [];
   run(load("scenarios/hotstuff/two-twins.yaml"), { write: (bytes) => void chunks.push(bytes.slice()) });
   await page.goto(`${await serveViewer({ fork: Buffer.concat(chunks) })}fork/`);

@@ -61,7 +61,7 @@ faults:
   });
 });
 
-test("outlines tell who joins and who leaves", () => {
+test("outlines tell who joins and who leaves", slow, () => {
   expect(wordsOf(storyOf(longTrace("[{ at: 6s, join: n5 }, { at: 7s, leave: n2 }]")))).toMatchObject({
     n2: ["up", "left"],
     n5: ["not joined", "up"],

@@ -7,7 +7,7 @@ import { serve } from "../../../sim/cli/view/serve.ts";
 import { viewerFolder } from "../../../sim/platform/package.node.ts";
 import { emptyFolder, splitbrain } from "../../cli/cli.ts";
 import { barriersOn } from "../layout/access.ts";
-import { browserTest } from "../browser.ts";
+import { slowBrowserTest } from "../browser.ts";
 import { replayDrawn, settled } from "../idle.ts";
 import { FIRST_VISIT } from "../layout/panes.ts";
 
@@ -23,7 +23,7 @@ workload:
     - { at: 2s, client: c1, read: k, to: n3 }
 expect: { invariants: true }`;
 
-browserTest(
+slowBrowserTest(
   "a click on a stale read explains it, a drag scrubs, the figure is saved, and a phone opens with the plot in view",
   async (page) => {
     const cwd = emptyFolder();

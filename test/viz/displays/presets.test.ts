@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { loadText } from "../../../sim/app/load/loaded.ts";
+import { slow } from "../../cases.ts";
 import { run } from "../../runs.ts";
 import { bundledScenarios } from "../../../sim/scenario/bundled.ts";
 import { answerLive } from "../../../viz/live/worker/answer.ts";
@@ -13,7 +14,7 @@ import type { Action, Exported, Setup } from "../../../viz/live/wire.ts";
 
 const presets = Object.keys(protocols).filter((name) => protocols[name]!.preset !== undefined);
 
-test.each(presets)("%s has a bundled scenario, which passes", (name) => {
+test.each(presets)("%s has a bundled scenario, which passes", slow, (name) => {
   const { result } = run(parse(bundledScenarios[`presets/${name}`]!));
   expect([result.protocol, result.expectations.filter(({ verdict }) => verdict !== "pass")]).toEqual([name, []]);
 });

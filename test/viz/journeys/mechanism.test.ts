@@ -72,7 +72,7 @@ test("a replica's lane is stale from the write that it misses until the partitio
   ]);
 });
 
-test("play holds a log's rows on the entries that a step replaces", () => {
+test("play holds a log's rows on the entries that a step replaces", slow, () => {
   const { run, desk, events } = open("failover");
   const healed = events.find(({ kind }) => kind === "faultEnd")!.id;
   const want = { field: "log", top: "parting", rows: 6, node: undefined } as const;

@@ -8,7 +8,7 @@ import { expect } from "vitest";
 import { emptyFolder, splitbrain } from "../../cli/cli.ts";
 import { isNightly } from "../../cases.ts";
 import { read } from "../../house/source.ts";
-import { browserTest, serveViewer } from "../browser.ts";
+import { serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn, replayDrawn } from "../idle.ts";
 import { FIRST_VISIT } from "../layout/panes.ts";
 import { coveringLabels } from "./covered.ts";
@@ -39,7 +39,7 @@ function holdMessages(): void {
   };
 }
 
-browserTest(
+slowBrowserTest(
   "while the worker is behind a first Play, State says that it is loading, and the heading follows the clock",
   async (page) => {
     await page.addInitScript(holdMessages);
@@ -95,7 +95,7 @@ async function isBlankUnderTallerHeading(): Promise<boolean> {
   return data.every((channel) => channel === 0);
 }
 
-browserTest(
+slowBrowserTest(
   "during Play, the timeline is not blank in a frame in which the heading changes its height",
   async (page) => {
     await open(page, 3);
@@ -109,7 +109,7 @@ browserTest(
   LAPTOP,
 );
 
-browserTest(
+slowBrowserTest(
   "on a phone, a log entry shows the number of its term",
   async (page) => {
     await open(page, 5);
@@ -125,7 +125,7 @@ browserTest(
 );
 
 for (const nodes of isNightly ? [3, 4, 5, 6, 7, 8, 9] : [9]) {
-  browserTest(
+  slowBrowserTest(
     `with ${nodes} nodes, no label covers a vote, an arrow or another label`,
     async (page) => {
       await open(page, nodes);
@@ -170,7 +170,7 @@ faults:
   - { at: 500ms, for: 30s, pause: n1 }
   - { at: 30520ms, for: 1s, skew: { nodes: n1, by: -5s } }`;
 
-browserTest(
+slowBrowserTest(
   "a failure opens with its violation in view, and State marks both leases and shows each clock",
   async (page) => {
     await page.setViewportSize({ width: 1280, height: 600 });
@@ -206,7 +206,7 @@ faults:
   - { at: 2851200.5s, for: 30s, pause: n1 }
   - { at: 2851230.52s, for: 1s, skew: { nodes: n1, by: -5s } }`;
 
-browserTest(
+slowBrowserTest(
   "in the Sequence view, the numbers of the steps are in line beside times of milliseconds and of hours",
   async (page) => {
     await openLease(page, LATE_CLOCK_JUMP);

@@ -6,7 +6,7 @@ import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { readTrace } from "../../../sim/trace/decode.ts";
 import { barriersOn } from "../layout/access.ts";
-import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";
+import { serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn, replayDrawn, settled } from "../idle.ts";
 import { FIRST_VISIT } from "../layout/panes.ts";
 import { illegibleTexts, nodesInLanes, recordCanvasTexts } from "./legibility.ts";
@@ -59,12 +59,12 @@ async function checkEveryStep(page: Page, name: string): Promise<void> {
 }
 
 for (const name of ["failover", "stale"])
-  browserTest(`every step of ${name} is legible`, (page) => checkEveryStep(page, name), LAPTOP);
+  slowBrowserTest(`every step of ${name} is legible`, (page) => checkEveryStep(page, name), LAPTOP);
 
 for (const name of ["big", "cart", "kafka", "oneway", "partial", "quorum"])
   slowBrowserTest(`every step of ${name} is legible`, (page) => checkEveryStep(page, name), LAPTOP);
 
-browserTest(
+slowBrowserTest(
   "a replica's lane and the table of faults give the same lag",
   async (page) => {
     await open(page, "failover");
@@ -80,7 +80,7 @@ browserTest(
   LAPTOP,
 );
 
-browserTest(
+slowBrowserTest(
   "an election draws its votes, also from a link, in a saved figure and in play",
   async (page) => {
     await open(page, "failover");
@@ -131,7 +131,7 @@ browserTest(
   LAPTOP,
 );
 
-browserTest(
+slowBrowserTest(
   "a stale read draws the update that never arrived, and each replica's value",
   async (page) => {
     await open(page, "stale");
@@ -152,7 +152,7 @@ browserTest(
   LAPTOP,
 );
 
-browserTest(
+slowBrowserTest(
   "each partial failure has its own shape and words",
   async (page) => {
     const address = await open(page, "partial");
@@ -178,7 +178,7 @@ browserTest(
 
 const RUMOUR = readFileSync(new URL("../../../scenarios/gossip/rumour-dies-out.yaml", import.meta.url), "utf8");
 
-browserTest(
+slowBrowserTest(
   "a write's step follows it to every replica",
   async (page) => {
     const source = RUMOUR.replace(/^name:.*?^protocol/ms, "name: A rumour among 16 nodes\nprotocol")
@@ -205,7 +205,7 @@ browserTest(
   LAPTOP,
 );
 
-browserTest(
+slowBrowserTest(
   "a failed `converged` opens on the write that a replica missed",
   async (page) => {
     const source = `version: 2
@@ -225,7 +225,7 @@ expect: { converged: { within: 2s } }`;
   LAPTOP,
 );
 
-browserTest(
+slowBrowserTest(
   "a counter's stale read is only an example, and its count of dropped messages a lower bound",
   async (page) => {
     const source = `version: 2
@@ -246,7 +246,7 @@ faults: [{ at: 2s, for: 2500ms, block: { from: [n1, n2, n4], to: n3 } }, { at: 3
   LAPTOP,
 );
 
-browserTest(
+slowBrowserTest(
   "the key of a conflict says that the winner's colour is that of any value that beats the loser",
   async (page) => {
     const source = `version: 2
@@ -263,7 +263,7 @@ faults: [{ at: 1s, for: 2s, partition: [[n1], rest] }]`;
   LAPTOP,
 );
 
-browserTest(
+slowBrowserTest(
   "an ordinary run opens on its stalest read, and follows its catch-up and the next stale read",
   async (page) => {
     const source = `version: 2
@@ -290,7 +290,7 @@ faults: [{ at: 2s, for: 2s, partition: [[n1], rest] }]`;
   LAPTOP,
 );
 
-browserTest(
+slowBrowserTest(
   "the plot of values shows the key that is chosen",
   async (page) => {
     const source = "version: 2\nprotocol: lww-register\nduration: 4s\nworkload: { until: 3s }";
@@ -313,7 +313,7 @@ browserTest(
   LAPTOP,
 );
 
-browserTest(
+slowBrowserTest(
   "the heading of a write that times out says so once",
   async (page) => {
     const source = `version: 2

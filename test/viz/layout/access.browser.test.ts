@@ -2,7 +2,7 @@
 import type { Page } from "playwright-core";
 import { beforeAll, expect } from "vitest";
 import { barriersOn } from "./access.ts";
-import { browserTest, serveViewer } from "../browser.ts";
+import { serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn, replayDrawn } from "../idle.ts";
 import { syntheticTrace } from "../open.ts";
 import { isNightly } from "../../cases.ts";
@@ -42,7 +42,7 @@ const opened: readonly (readonly [part: string, open: (page: Page) => Promise<vo
 ];
 
 for (const colorScheme of isNightly ? (["light", "dark"] as const) : (["light"] as const)) {
-  browserTest(
+  slowBrowserTest(
     `everybody can use the first page, the editor and the replay, with menus and dialogs open, when it is ${colorScheme}`,
     async (page) => {
       const barriers: string[] = [];

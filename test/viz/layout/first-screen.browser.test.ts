@@ -9,7 +9,7 @@ import { modulesOf } from "../../../sim/cli/view/modules.ts";
 import { serve } from "../../../sim/cli/view/serve.ts";
 import { emptyFolder, splitbrain } from "../../cli/cli.ts";
 import { barriersOn } from "./access.ts";
-import { browserTest } from "../browser.ts";
+import { slowBrowserTest } from "../browser.ts";
 import { replayDrawn } from "../idle.ts";
 import { FIRST_VISIT } from "./panes.ts";
 
@@ -40,7 +40,7 @@ workload:
     - { at: 200ms, client: c1, read: "user:1234567:profile", to: payments-ledger-oregon }
 expect: { linearizable: true }`;
 
-browserTest(
+slowBrowserTest(
   "a module's failure opens on its sequence, with its keys legible, and can be rerun",
   async (page) => {
     const cwd = emptyFolder();

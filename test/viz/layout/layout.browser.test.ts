@@ -3,7 +3,7 @@
 import type { Page } from "playwright-core";
 import { beforeAll, expect } from "vitest";
 import { isNightly } from "../../cases.ts";
-import { browserTest, serveViewer } from "../browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn } from "../idle.ts";
 
 interface Box {
@@ -123,28 +123,31 @@ async function open(page: Page, address: string): Promise<void> {
 const setStyle = (page: Page, selector: string, style: string): Promise<void> =>
   page.$eval(selector, (element, text) => void (element.style.cssText = text), style);
 
-browserTest("the replay's panels are in place at each width, in both themes and with another font", async (page) => {
-  await open(page, "?scenario=raft/stale-reads");
-  for (const [width, theme] of [
-    [NARROW, "light"],
-    [1024, "dark"],
-    [1440, "light"],
-  ] as const) {
-    await show(page, width, theme);
-    expect(await problemsOf(page, theme), `${width} px`).toEqual([]);
-  }
-  await page.click(".tab.of-state");
-  await page.selectOption(".state-choice", { label: "All fields" });
-  await page.keyboard.press("h");
-  await setStyle(page, ".viewer", "font-family: monospace");
-  expect(await problemsOf(page, "light", true)).toEqual([]);
+slowBrowserTest(
+  "the replay's panels are in place at each width, in both themes and with another font",
+  async (page) => {
+    await open(page, "?scenario=raft/stale-reads");
+    for (const [width, theme] of [
+      [NARROW, "light"],
+      [1024, "dark"],
+      [1440, "light"],
+    ] as const) {
+      await show(page, width, theme);
+      expect(await problemsOf(page, theme), `${width} px`).toEqual([]);
+    }
+    await page.click(".tab.of-state");
+    await page.selectOption(".state-choice", { label: "All fields" });
+    await page.keyboard.press("h");
+    await setStyle(page, ".viewer", "font-family: monospace");
+    expect(await problemsOf(page, "light", true)).toEqual([]);
 
-  await setStyle(page, ".panel.transcript", "display: none");
-  await setStyle(page, ".panel.state", "translate: -16px");
-  expect(await problemsOf(page, "light", true)).toEqual(["transcript is missing", "cluster is not left of state"]);
-});
+    await setStyle(page, ".panel.transcript", "display: none");
+    await setStyle(page, ".panel.state", "translate: -16px");
+    expect(await problemsOf(page, "light", true)).toEqual(["transcript is missing", "cluster is not left of state"]);
+  },
+);
 
-browserTest(
+slowBrowserTest(
   "the start page offers its tour as a row of cards with thumbnails, or one card on a phone",
   async (page) => {
     await open(page, "?scenarios");
@@ -192,7 +195,7 @@ function cutTexts(): string[] {
   });
 }
 
-browserTest("the steps and the inspector end between two lines, and the heading is whole", async (page) => {
+slowBrowserTest("the steps and the inspector end between two lines, and the heading is whole", async (page) => {
   await show(page, 1024, "light");
   await open(page, "?scenario=crdt/cart-lost");
   await page.click(".tab.of-steps");

@@ -4,7 +4,7 @@ import { gzipSync } from "node:zlib";
 import type { Locator, Page } from "playwright-core";
 import { beforeAll, expect } from "vitest";
 import { lostAppend } from "../../check/lost-append.ts";
-import { browserTest, serveViewer } from "../browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";
 import { replayDrawn, settled } from "../idle.ts";
 import { syntheticTrace } from "../open.ts";
 import { FIRST_VISIT } from "./panes.ts";
@@ -56,7 +56,7 @@ async function linkedSettings(page: Page): Promise<URLSearchParams> {
   return new URLSearchParams(new URL(page.url()).hash.slice(1));
 }
 
-browserTest(
+slowBrowserTest(
   "a typed time is no filter, and a link keeps the chosen key and tab, also with a name of two lines",
   async (page) => {
     await openScenario(page, scenario("lww-register", '"Two\\nlines"'));
@@ -84,7 +84,7 @@ browserTest(
   LAPTOP,
 );
 
-browserTest(
+slowBrowserTest(
   "What if shows an error at its field, keeps Save in view, and offers no fault at the run's end",
   async (page) => {
     await openScenario(page, scenario("raft"));
@@ -107,7 +107,7 @@ browserTest(
   LAPTOP,
 );
 
-browserTest("a history does not replace another of the same name, and a wrong file is named", async (page) => {
+slowBrowserTest("a history does not replace another of the same name, and a wrong file is named", async (page) => {
   await openStartPage(page);
   const manifest = { name: "shop", type: "module", dependencies: { events: "^3.3.0", process: "^0.11.0" } };
   const wrongFiles = [
@@ -155,7 +155,7 @@ browserTest("a history that is still being checked stays when another file is op
   ]);
 });
 
-browserTest("the start page refuses a fractional seed, and passes a whole one to the editor", async (page) => {
+slowBrowserTest("the start page refuses a fractional seed, and passes a whole one to the editor", async (page) => {
   await openStartPage(page);
   await page.getByLabel("Edit before running").check();
   const seed = page.locator("input.seed");
@@ -177,7 +177,7 @@ browserTest("the start page refuses a fractional seed, and passes a whole one to
   expect(await page.locator(".editor-told code").allTextContents()).toContain("nodez");
 });
 
-browserTest("a wrong file leaves a live cluster open", async (page) => {
+slowBrowserTest("a wrong file leaves a live cluster open", async (page) => {
   await page.goto(`${base}#live=raft`);
   await page.waitForSelector(".live:not(.is-loading)");
   const cluster = await page.$(".live");

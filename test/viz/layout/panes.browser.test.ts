@@ -3,7 +3,7 @@ import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { pack } from "../../../viz/model/navigation/origin.ts";
 import { barriersOn } from "./access.ts";
-import { browserTest, serveViewer } from "../browser.ts";
+import { serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn, replayDrawn, settled } from "../idle.ts";
 import { FIRST_VISIT } from "./panes.ts";
 
@@ -32,7 +32,7 @@ async function reload(page: Page, address: string): Promise<void> {
   await replayDrawn(page);
 }
 
-browserTest(
+slowBrowserTest(
   "the first screen is calm, and panes open by click, link and key, resize and are remembered",
   async (page) => {
     const address = `${await serveViewer({})}${await addressOf("raft")}&t=1500000000`;
@@ -79,7 +79,7 @@ browserTest(
   FIRST_VISIT,
 );
 
-browserTest(
+slowBrowserTest(
   "on a phone, the story's nodes come first among 51, and the cluster stays in view while playing",
   async (page) => {
     await reload(page, `${await serveViewer({})}${await addressOf("lww-register", 51, "n33, n47")}`);
@@ -93,7 +93,7 @@ browserTest(
   { ...FIRST_VISIT, viewport: { width: 390, height: 700 } },
 );
 
-browserTest("Raft beside a register is a trade-off, and opens at the first fault", async (page) => {
+slowBrowserTest("Raft beside a register is a trade-off, and opens at the first fault", async (page) => {
   const beside = encodeURIComponent(await addressOf("raft"));
   await page.goto(`${await serveViewer({})}${await addressOf("lww-register")}&beside=${beside}`);
   expect(await page.textContent(".compare-headline h1")).toMatch(

@@ -2,7 +2,7 @@
 import type { Page } from "playwright-core";
 import { beforeAll, expect } from "vitest";
 import { challenges } from "../../../viz/live/challenges.ts";
-import { browserTest, serveViewer } from "../browser.ts";
+import { serveViewer, slowBrowserTest } from "../browser.ts";
 import { at, drag, LAPTOP, press, ready, results, skip, withRole } from "./hands.ts";
 
 let base = "";
@@ -54,7 +54,7 @@ const solutions: { readonly [id: string]: (page: Page) => Promise<void> } = {
 };
 
 for (const { id, title, contrast } of challenges) {
-  browserTest(
+  slowBrowserTest(
     `the challenge “${title}” is solved by following its hint, and its contrast survives the same actions`,
     async (page) => {
       await page.goto(`${base}?scenarios`);

@@ -1,7 +1,7 @@
 // @module-tag browser
 import { beforeAll, expect } from "vitest";
 import { barriersOn } from "../layout/access.ts";
-import { browserTest, serveViewer } from "../browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn } from "../idle.ts";
 import { at, LAPTOP, node, open, PHONE, press, results, skip } from "./hands.ts";
 
@@ -10,7 +10,7 @@ beforeAll(async () => {
   base = await serveViewer({});
 });
 
-browserTest(
+slowBrowserTest(
   "a typed element is added and removed, Space plays after a click, and starting over can be undone",
   async (page) => {
     await open(page, `${base}#live=crdt-or-set`);
@@ -37,7 +37,7 @@ browserTest(
   LAPTOP,
 );
 
-browserTest(
+slowBrowserTest(
   "a replay continues live in the middle of its partition",
   async (page) => {
     await page.goto(`${base}?scenario=raft/leader-isolated`);

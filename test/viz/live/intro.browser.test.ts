@@ -6,7 +6,7 @@ import { run } from "../../runs.ts";
 import { introOf } from "../../../viz/live/intro.ts";
 import { scenarios } from "../../../viz/scenarios.ts";
 import { scenarioFrom } from "../../../viz/workerRun.ts";
-import { browserTest, serveViewer } from "../browser.ts";
+import { serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn } from "../idle.ts";
 import { at, LAPTOP, open, press, results, skip } from "./hands.ts";
 import { fragmentOf } from "../../../viz/live/address.ts";
@@ -56,7 +56,7 @@ const PER_PAGE = 4;
 
 for (let first = 0; first < intros.length; first += PER_PAGE) {
   const some = intros.slice(first, first + PER_PAGE);
-  browserTest(
+  slowBrowserTest(
     `Show me ends with the verdicts of \`run\` for ${some.map(({ protocol }) => protocol).join(", ")}`,
     async (page) => {
       await open(page, `${base}#live=crdt-g-set`);
@@ -81,7 +81,7 @@ for (let first = 0; first < intros.length; first += PER_PAGE) {
   );
 }
 
-browserTest(
+slowBrowserTest(
   "Show me pauses by itself, and the user continues from there",
   async (page) => {
     await open(page, `${base}#live=two-phase-commit`);
@@ -101,7 +101,7 @@ browserTest(
   LAPTOP,
 );
 
-browserTest(
+slowBrowserTest(
   "a preset's client writes where it is drawn, and Show me plays the preset",
   async (page) => {
     const setups = [{ protocol: "cassandra", nodes: 3 }];

@@ -4,7 +4,7 @@ import { beforeAll, expect } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { scenarioOf } from "../../../viz/scenarios.ts";
 import { isNightly } from "../../cases.ts";
-import { browserTest, serveViewer } from "../browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn } from "../idle.ts";
 import { at, open, PHONE, press, skip } from "./hands.ts";
 
@@ -55,7 +55,7 @@ const PER_PAGE = 4;
 
 for (let first = 0; first < names.length; first += PER_PAGE) {
   const some = names.slice(first, first + PER_PAGE);
-  browserTest(
+  slowBrowserTest(
     `on a phone, no labels overlap in ${some.join(", ")}`,
     async (page) => {
       await open(page, `${base}#live=crdt-g-set`);
@@ -87,7 +87,7 @@ browserTest(
   SMALL_PHONE,
 );
 
-browserTest(
+slowBrowserTest(
   "on a phone, no labels overlap with a partition, a skewed clock and messages in flight",
   async (page) => {
     await open(page, `${base}#live=raft`);

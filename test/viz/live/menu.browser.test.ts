@@ -1,7 +1,7 @@
 // @module-tag browser
 import type { Page } from "playwright-core";
 import { beforeAll, expect } from "vitest";
-import { browserTest, serveViewer } from "../browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn } from "../idle.ts";
 import { LAPTOP, node, open, PHONE } from "./hands.ts";
 
@@ -13,7 +13,7 @@ beforeAll(async () => {
 const focused = (page: Page): Promise<string | null> =>
   page.evaluate(() => document.activeElement!.ariaLabel ?? document.activeElement!.textContent);
 
-browserTest(
+slowBrowserTest(
   "a menu keeps the focus, closes on Escape or a click beside it, and returns the focus to its node",
   async (page) => {
     await open(page, `${base}#live=raft`);

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
+import { slow } from "../../cases.ts";
 import { run } from "../../runs.ts";
 import { clientOffers, nodeOffers, type Offer } from "../../../viz/live/offers.ts";
 import type { Action, Frame } from "../../../viz/live/wire.ts";
@@ -59,7 +60,7 @@ function takeAll(session: LiveSession, offersOf: (frame: Frame) => readonly Offe
   }
 }
 
-test.each(testedProtocols)("every control of %s does what it says, and `run` repeats it", (protocol) => {
+test.each(testedProtocols)("every control of %s does what it says, and `run` repeats it", slow, (protocol) => {
   const session = new LiveSession({ setups: [{ protocol }], actions: [] }, () => protocols);
   takeAll(session, (frame) => nodeOffers(frame, 0, 0)["Client"]!);
   expect(session.frame().sides[0]!.checks.filter(({ verdict }) => verdict === "fail")).toEqual([]);

@@ -5,7 +5,7 @@ import type { Page } from "playwright-core";
 import { beforeAll, expect } from "vitest";
 import { emptyFolder, outcomeOf, printed, root, splitbrain, start } from "../../cli/cli.ts";
 import { barriersOn } from "../layout/access.ts";
-import { browserTest, serveViewer } from "../browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn, settled } from "../idle.ts";
 import { at, drag, LAPTOP, node, open, PHONE, press, ready, results, skip, withRole } from "./hands.ts";
 
@@ -64,7 +64,7 @@ browserTest(
   LAPTOP,
 );
 
-browserTest(
+slowBrowserTest(
   "the first screen is calm, the keyboard fires a timer and drops a message, and a rewound session takes another turn",
   async (page) => {
     await open(page, `${base}#live=raft`);
@@ -106,7 +106,7 @@ browserTest(
   LAPTOP,
 );
 
-browserTest(
+slowBrowserTest(
   "on a phone, a finger partitions and writes while the cluster plays in full view",
   async (page) => {
     await open(page, `${base}#challenge=stale-read`);
@@ -143,7 +143,7 @@ browserTest(
   PHONE,
 );
 
-browserTest(
+slowBrowserTest(
   "a changed option repeats the actions, and a wrong one leaves the session as it was",
   async (page) => {
     await open(page, `${base}#live=raft`);
@@ -165,7 +165,7 @@ browserTest(
   LAPTOP,
 );
 
-browserTest(
+slowBrowserTest(
   "a session plays by itself, and stands still while a menu is open",
   async (page) => {
     await page.goto(`${base}#live=raft`);
@@ -181,7 +181,7 @@ browserTest(
   { ...LAPTOP, reducedMotion: "no-preference" },
 );
 
-browserTest(
+slowBrowserTest(
   "a damaged link and an unknown protocol are explained",
   async (page) => {
     await page.goto(`${base}#session=abc`);
@@ -210,7 +210,7 @@ export default defineProtocol({
   },
 });`;
 
-browserTest(
+slowBrowserTest(
   "`view --live` runs your own module beside a bundled protocol",
   async (page) => {
     const cwd = emptyFolder();
@@ -236,7 +236,7 @@ browserTest(
 );
 
 // SPLITBRAIN_WRITE_PICTURES=1 saves this scene for the manual.
-browserTest(
+slowBrowserTest(
   "a deposed leader's entry is marked as the conflicting one",
   async (page) => {
     await open(page, `${base}#live=raft,lww-register`);

@@ -1,10 +1,10 @@
 // @module-tag browser
 import { expect } from "vitest";
 import { barriersOn } from "../layout/access.ts";
-import { browserTest, serveViewer } from "../browser.ts";
+import { serveViewer, slowBrowserTest } from "../browser.ts";
 import { at, LAPTOP, open, press, skip } from "./hands.ts";
 
-browserTest(
+slowBrowserTest(
   "the state and the inspector follow a live counter, and a phone shows them in place of the cluster",
   async (page) => {
     await open(page, `${await serveViewer({})}#live=crdt-g-counter`);

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { defineArchitecture } from "../../../sim/architecture/define.ts";
+import { slow } from "../../cases.ts";
 import { run } from "../../runs.ts";
 import { bundledScenarios } from "../../../sim/scenario/bundled.ts";
 import { challengeOf } from "../../../viz/live/challenges.ts";
@@ -48,7 +49,7 @@ test.each([
   expect(outcome(played([protocol], [...actions, 0.3]).frame()).why).toContain(reason);
 });
 
-test("a side lists the guarantees that only `run` checks, and a comparison repeats them", () => {
+test("a side lists the guarantees that only `run` checks, and a comparison repeats them", slow, () => {
   const unchecked = (protocol: string) => played([protocol], []).frame().sides[0]!.unchecked;
   for (const [name, { promises = {} }] of Object.entries(protocols)) {
     const atEnd = ["delivered", "progress"].filter((one) => one in promises);

@@ -4,7 +4,7 @@ import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { fragmentOf } from "../../../viz/live/address.ts";
 import type { TimedAction } from "../../../viz/live/wire.ts";
-import { browserTest, serveViewer } from "../browser.ts";
+import { serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn } from "../idle.ts";
 import { LAPTOP, node, open } from "./hands.ts";
 
@@ -24,7 +24,7 @@ async function restyledByWrite(page: Page): Promise<number> {
   return events.reduce((sum, { name, args }) => sum + (name === "UpdateLayoutTree" ? (args.elementCount ?? 0) : 0), 0);
 }
 
-browserTest(
+slowBrowserTest(
   "a write does not restyle the earlier steps of the story",
   async (page) => {
     const base = await serveViewer({});

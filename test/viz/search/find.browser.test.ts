@@ -8,7 +8,7 @@ import { readTrace } from "../../../sim/trace/decode.ts";
 import { read } from "../../house/source.ts";
 import { pathTo } from "../../../viz/worker/path.ts";
 import { traceOf } from "../../../viz/workerRun.ts";
-import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";
+import { serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn, replayDrawn } from "../idle.ts";
 
 let base = "";
@@ -38,7 +38,7 @@ const eventNumber = async (page: Page): Promise<number> =>
 const sentences = (page: Page): Promise<string[]> =>
   page.locator(".transcript-line:visible .transcript-sentence").allTextContents();
 
-browserTest(
+slowBrowserTest(
   "a filter hides what does not match, says how much, and tells a wrong word at once; # goes to an event",
   async (page) => {
     await open(page, "stale/");

@@ -5,7 +5,7 @@ import { protocols } from "../../../protocols/index.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import { run } from "../../runs.ts";
 import { packScenario } from "../../../viz/model/navigation/origin.ts";
-import { browserTest, serveViewer } from "../browser.ts";
+import { serveViewer, slowBrowserTest } from "../browser.ts";
 import { replayDrawn, settled } from "../idle.ts";
 import { smallStore } from "../small-store.ts";
 
@@ -32,7 +32,7 @@ async function choose(page: Page, item: string): Promise<void> {
   await page.click(`.menu-item:has-text("${item}")`);
 }
 
-browserTest(
+slowBrowserTest(
   "a scenario is edited, with the command line's words at each mistake, and tried with other seeds",
   async (page) => {
     await page.goto(`${base}?run#run=${await packScenario(`# A small store\n${text}`)}&seed=7`);

@@ -8,7 +8,7 @@ import { expect } from "vitest";
 import { folderWith } from "../../cli/hunting.ts";
 import { outcomeOf, printed, splitbrain, start } from "../../cli/cli.ts";
 import { barriersOn } from "../layout/access.ts";
-import { browserTest, serveViewer } from "../browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";
 
 const TEXT = `version: 1
 name: "Stores <b>&"
@@ -43,7 +43,7 @@ function rowsOf(csv: string): { [column: string]: string }[] {
   return rows.map((row) => Object.fromEntries(row.map((value, at) => [head![at], value])));
 }
 
-browserTest(
+slowBrowserTest(
   "an experiment has the figures of `sweep`, can be cancelled, and its points open their runs",
   async (page) => {
     const cwd = folderWith({ "scenario.yaml": `\uFEFF${TEXT.replaceAll("\n", "\r\n")}` });
@@ -89,7 +89,7 @@ browserTest(
   },
 );
 
-browserTest("the trace of one cell leads to the whole experiment, with its --set and --seed", async (page) => {
+slowBrowserTest("the trace of one cell leads to the whole experiment, with its --set and --seed", async (page) => {
   const cwd = folderWith({ "mine.yaml": TEXT.replace("options.preVote: true", "nodes: 5") });
   const settings = ["mine.yaml", "--seed", "7", "--set", "nodes=4", "--set", "experiment.repeat=2", "--json"];
   const filesOf = async (...args: string[]) => JSON.parse((await splitbrain(args, { cwd })).stdout).files;
@@ -124,7 +124,7 @@ browserTest("`view` runs an experiment with a user's module, with the results of
   await ended;
 });
 
-browserTest("a violated level opens a replay that fails it, and a slice opens at its start", async (page) => {
+slowBrowserTest("a violated level opens a replay that fails it, and a slice opens at its start", async (page) => {
   const sliced = `${TEXT.replace("raft: { options.preVote: true }", "raft: { nodes: 1 }")}  slices: [late]\nslices: { late: { between: [1s, 2s] } }\n`;
   const cwd = folderWith({ "scenario.yaml": sliced.replace("rate: 30/s", "rate: 30/s, keys: { count: 1 }") });
   const { files } = JSON.parse(

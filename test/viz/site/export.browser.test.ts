@@ -61,7 +61,7 @@ browserTest("an exported page runs by itself, with Node's digest, at the moment 
   await page.waitForFunction((wanted) => document.querySelector(".digest")?.textContent === wanted, digest);
 });
 
-browserTest("a protocol of one's own travels in the page", async (page) => {
+slowBrowserTest("a protocol of one's own travels in the page", async (page) => {
   const cwd = emptyFolder();
   expect((await splitbrain(["new", "protocol", "mine"], { cwd })).code).toBe(0);
   const { file, digest } = await exported(cwd, "mine.yaml");
@@ -112,7 +112,7 @@ test("what cannot be exported is refused, and nothing is written", async () => {
   });
 });
 
-browserTest("an exported failure cites the lines of the user's own source", async (page) => {
+slowBrowserTest("an exported failure cites the lines of the user's own source", async (page) => {
   const cwd = emptyFolder();
   const source = `import { defineProtocol } from "splitbrain";
 

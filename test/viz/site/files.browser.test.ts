@@ -119,7 +119,7 @@ slowBrowserTest("what cannot be opened is named, with what would open it, and wh
   await expect.poll(() => page.textContent(".run-title h1")).toBe("A made-up run");
 });
 
-browserTest(
+slowBrowserTest(
   "a dropped configuration file runs its preset, with its settings, labels and remedies",
   async (page) => {
     await openStartPage(page);

@@ -2,7 +2,7 @@
 /** Small things that a user meets when changing and running scenarios. */
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
-import { browserTest, serveViewer } from "../browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn } from "../idle.ts";
 
 async function drop(page: Page, name: string, text: string): Promise<void> {
@@ -25,38 +25,41 @@ workload: { rate: ${rate}/s, until: 4s }
 faults: [{ at: 2s, for: 3s, isolate: n1 }]
 expect: { converged: { within: 20ms } }`;
 
-browserTest("What if keeps a failing check, lengthens both runs, and follows the run that it changed", async (page) => {
-  await page.goto(await serveViewer({}));
-  await drop(page, "s.yaml", register(10));
-  await page.waitForSelector(".clock");
-  await drop(page, "s.yaml", register(20));
-  const tabs = page.locator(".run-tab strong");
-  await expect.poll(() => tabs.allTextContents()).toEqual(["s", "s (2)"]);
+slowBrowserTest(
+  "What if keeps a failing check, lengthens both runs, and follows the run that it changed",
+  async (page) => {
+    await page.goto(await serveViewer({}));
+    await drop(page, "s.yaml", register(10));
+    await page.waitForSelector(".clock");
+    await drop(page, "s.yaml", register(20));
+    const tabs = page.locator(".run-tab strong");
+    await expect.poll(() => tabs.allTextContents()).toEqual(["s", "s (2)"]);
 
-  // An error goes when the form changes.
-  await search(page, "9.2s");
-  await page.click(".what-if summary");
-  await page.selectOption(".what-if-option select[aria-label=Option]", "gossipPeriod");
-  await page.fill(".what-if-option input", "banana");
-  await page.press(".what-if-option input", "Enter");
-  await page.waitForSelector(".what-if .menu-note:has-text('banana')");
-  await page.selectOption(".what-if-option select[aria-label=Option]", { index: 1 });
-  expect(await page.textContent(".what-if")).not.toContain("banana");
+    // An error goes when the form changes.
+    await search(page, "9.2s");
+    await page.click(".what-if summary");
+    await page.selectOption(".what-if-option select[aria-label=Option]", "gossipPeriod");
+    await page.fill(".what-if-option input", "banana");
+    await page.press(".what-if-option input", "Enter");
+    await page.waitForSelector(".what-if .menu-note:has-text('banana')");
+    await page.selectOption(".what-if-option select[aria-label=Option]", { index: 1 });
+    expect(await page.textContent(".what-if")).not.toContain("banana");
 
-  await page.click(".what-if .menu-item:has-text('Crash')");
-  await page.waitForSelector(".compare-clock");
-  await drawn(page);
-  expect(await tabs.allTextContents()).toEqual([
-    "s",
-    "s (2)",
-    "lengthened to 10.2s",
-    expect.stringMatching(/crashes at 9.2s$/),
-  ]);
-  expect(await page.textContent(".workspace")).toContain(
-    "The fault made no clear difference: the violation of converged came before it.",
-  );
-  expect(await page.textContent(".compare-settings")).toMatch(/^The runs differ in extra faults: [^;]*$/);
-});
+    await page.click(".what-if .menu-item:has-text('Crash')");
+    await page.waitForSelector(".compare-clock");
+    await drawn(page);
+    expect(await tabs.allTextContents()).toEqual([
+      "s",
+      "s (2)",
+      "lengthened to 10.2s",
+      expect.stringMatching(/crashes at 9.2s$/),
+    ]);
+    expect(await page.textContent(".workspace")).toContain(
+      "The fault made no clear difference: the violation of converged came before it.",
+    );
+    expect(await page.textContent(".compare-settings")).toMatch(/^The runs differ in extra faults: [^;]*$/);
+  },
+);
 
 browserTest("Enter wraps around to the first match, and a stale read shows its own key", async (page) => {
   await page.goto(await serveViewer({}));
@@ -75,7 +78,7 @@ browserTest("Enter wraps around to the first match, and a stale read shows its o
   expect(await page.inputValue(".key-choice")).toBe("");
 });
 
-browserTest("an experiment names its download, a phone has its legend, and a curve opens a run", async (page) => {
+slowBrowserTest("an experiment names its download, a phone has its legend, and a curve opens a run", async (page) => {
   await page.goto(await serveViewer({}));
   const result = { version: 1, verdict: "pass", files: { page: "out/sweep.html" } };
   await drop(page, "sweep.json", JSON.stringify(result));
@@ -103,7 +106,7 @@ browserTest("an experiment names its download, a phone has its legend, and a cur
   await page.waitForSelector(".clock");
 });
 
-browserTest("the editor marks the seeds of an earlier text, and gives way to a dropped file", async (page) => {
+slowBrowserTest("the editor marks the seeds of an earlier text, and gives way to a dropped file", async (page) => {
   await page.goto(await serveViewer({}));
   await drop(page, "s.yaml", register(10));
   await page.click(".header-actions .menu summary");

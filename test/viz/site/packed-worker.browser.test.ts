@@ -6,7 +6,7 @@ import { expect } from "vitest";
 import { viewerFolder } from "../../../sim/platform/package.node.ts";
 import { assetOf, packedPath } from "../../../viz/packedWorker.node.ts";
 import { emptyFolder, splitbrain } from "../../cli/cli.ts";
-import { browserTest, serveViewer } from "../browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";
 import { replayDrawn } from "../idle.ts";
 
 browserTest("a hosted viewer names its worker's file if that is truncated", async (page) => {
@@ -24,7 +24,7 @@ browserTest("a hosted viewer names its worker's file if that is truncated", asyn
   await expect.poll(() => failing.textContent(".live")).toContain("it is truncated");
 });
 
-browserTest("an exported site runs on a host that allows only its own scripts", async (page) => {
+slowBrowserTest("an exported site runs on a host that allows only its own scripts", async (page) => {
   const cwd = emptyFolder();
   await splitbrain(["export", "raft/figure-8", "--to", "site", "--out", "."], { cwd });
   await page.route("**/worker-*.js", async (route) => {

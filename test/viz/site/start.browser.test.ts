@@ -1,6 +1,6 @@
 // @module-tag browser
 import { beforeAll, expect } from "vitest";
-import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";
+import { serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn, replayDrawn } from "../idle.ts";
 
 let base = "";
@@ -8,7 +8,7 @@ beforeAll(async () => {
   base = await serveViewer({});
 });
 
-browserTest(
+slowBrowserTest(
   "without a trace the page offers the bundled scenarios with pictures, which can be searched",
   async (page) => {
     await page.goto(base);

@@ -8,11 +8,11 @@ import { viewerFolder } from "../../../sim/platform/package.node.ts";
 import { run } from "../../runs.ts";
 import { emptyFolder } from "../../cli/cli.ts";
 import { parse } from "../../determinism/scenarios.ts";
-import { browserTest } from "../browser.ts";
+import { slowBrowserTest } from "../browser.ts";
 import { replayDrawn } from "../idle.ts";
 import { FIRST_VISIT } from "../layout/panes.ts";
 
-browserTest(
+slowBrowserTest(
   "a watched replay shows an input error, and after the next run keeps its time and names the gain",
   async (page) => {
     const path = join(emptyFolder(), "run.trace");

@@ -3,7 +3,7 @@ import { protocols } from "../../../protocols/index.ts";
 import { handledOf, ownSentence, sentenceOf } from "../../../sim/diagnose/calls/wording.ts";
 import { bundledScenarios } from "../../../sim/scenario/bundled.ts";
 import type { Scenario } from "../../../sim/scenario/scenario.ts";
-import { isNightly, sampled } from "../../cases.ts";
+import { isNightly, sampled, slow } from "../../cases.ts";
 import { falseClaims } from "./claims.ts";
 import { lockstep, scenarioOf } from "./lockstep.ts";
 import { testedProtocols } from "../../registry.ts";
@@ -67,7 +67,7 @@ test.each<[string, object]>([
 
 const mutated = WORDED.filter((name) => protocols[name]!.mutants && (isNightly || !["raft", "epaxos"].includes(name)));
 
-test.each(mutated)("the sentences are true of mutants of %s", (name) => {
+test.each(mutated)("the sentences are true of mutants of %s", slow, (name) => {
   for (const [at, [mutant, { needs }]] of Object.entries<{ needs?: object }>(protocols[name]!.mutants!).entries())
     if (isNightly || at % 5 === 0) check(faulty(name, at + 1, { ...needs, mutant }));
 });

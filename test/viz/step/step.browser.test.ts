@@ -8,7 +8,7 @@ import { readTrace } from "../../../sim/trace/decode.ts";
 import { traceOf } from "../../../viz/workerRun.ts";
 import { emptyFolder, outcomeOf, printed, root, splitbrain, start } from "../../cli/cli.ts";
 import { barriersOn } from "../layout/access.ts";
-import { browserTest, serveViewer } from "../browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn, replayDrawn } from "../idle.ts";
 import { at, LAPTOP, open, press, results, skip, withRole } from "../live/hands.ts";
 import { openTrace } from "../open.ts";
@@ -74,7 +74,7 @@ async function viewing(page: Page, cwd: string, args: string[], use: (url: strin
   expect((await ended).code).toBe(0);
 }
 
-browserTest(
+slowBrowserTest(
   "saving a module repeats the actions on it, and its errors name the file and line",
   async (page) => {
     const cwd = emptyFolder();
@@ -101,7 +101,7 @@ browserTest(
   LAPTOP,
 );
 
-browserTest(
+slowBrowserTest(
   "the replay of a violation lists its rows, and a row unfolds into its steps",
   async (page) => {
     await viewing(page, emptyFolder(), ["raft/figure-8", "--mutant", "commit-old-term"], async (url) => {
@@ -123,7 +123,7 @@ browserTest(
   LAPTOP,
 );
 
-browserTest(
+slowBrowserTest(
   "the panel scrolls to a chosen step that was below its edge",
   async (page) => {
     await viewing(page, emptyFolder(), ["raft/figure-8", "--mutant", "commit-old-term"], async (url) => {
@@ -146,7 +146,7 @@ browserTest(
   LAPTOP,
 );
 
-browserTest("the replay explains a module that declares nothing", async (page) => {
+slowBrowserTest("the replay explains a module that declares nothing", async (page) => {
   const cwd = emptyFolder();
   writeFileSync(join(cwd, "store.ts"), store(WRITE));
   const workload = { script: [{ at: "1s", client: "c1", write: "k1" }] };
@@ -165,7 +165,7 @@ browserTest("the replay explains a module that declares nothing", async (page) =
   });
 });
 
-browserTest("an exported page has the source of its protocol, and of that protocol's parts", async (page) => {
+slowBrowserTest("an exported page has the source of its protocol, and of that protocol's parts", async (page) => {
   const cwd = emptyFolder();
   const scenario = { version: 1, name: "shards", protocol: "sharded-transactions", duration: "600ms" };
   writeFileSync(join(cwd, "shards.yaml"), JSON.stringify(scenario));
@@ -186,7 +186,7 @@ browserTest("an exported page has the source of its protocol, and of that protoc
   );
 });
 
-browserTest(
+slowBrowserTest(
   "a scenario about a bug opens its mutant beside the correct protocol",
   async (page) => {
     await page.goto(`${await serveViewer({})}?scenario=raft/figure-8`);

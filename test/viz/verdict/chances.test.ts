@@ -6,6 +6,7 @@ import { decidedIn } from "../../../sim/explain/chances.ts";
 import { Chances } from "../../../viz/edit/chances.ts";
 import type { ScenarioTask, TaskAsk } from "../../../viz/edit/tasks.ts";
 import { doTask } from "../../../viz/worker/tasks.ts";
+import { slow } from "../../cases.ts";
 import { emptyFolder, splitbrain } from "../../cli/cli.ts";
 import { smallStore } from "../small-store.ts";
 
@@ -22,7 +23,7 @@ function startWorker(): Worker {
   return worker as unknown as Worker;
 }
 
-test("the replay finds the same chances as the command line, and says the same of them", async () => {
+test("the replay finds the same chances as the command line, and says the same of them", slow, async () => {
   const cwd = emptyFolder();
   writeFileSync(join(cwd, "store.yaml"), source);
   const told = JSON.parse(

@@ -4,7 +4,7 @@ import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { run as runScenario } from "../../runs.ts";
 import { parse } from "../../determinism/scenarios.ts";
-import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";
+import { serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn, replayDrawn, settled } from "../idle.ts";
 
 /** Small, so that the page runs it quickly. Without guarantees, a change does not lengthen it. */
@@ -26,7 +26,7 @@ async function openMenu(page: Page, button: string): Promise<void> {
   await drawn(page);
 }
 
-browserTest(
+slowBrowserTest(
   "what if: both runs stand side by side where they part, can be changed again, saved, and sent as a link",
   async (page) => {
     const chunks: Uint8Array[] = [];
@@ -98,35 +98,38 @@ workload: { rate: 20/s }
 faults: [{ at: 1s, for: 2s, crash: majority }]
 expect: { availability: ">= 82%", progress: { within: 2s } }`;
 
-browserTest("what if: a lengthened run keeps the original's figures and its failure, also in a link", async (page) => {
-  const chunks: Uint8Array[] = [];
-  const { result } = runScenario(parse(FAILING), { write: (bytes) => void chunks.push(bytes) });
-  await page.goto(`${await serveViewer({ failing: Buffer.concat(chunks) })}failing/#t=4900000000`);
-  await replayDrawn(page);
-  await page.keyboard.press("1");
-  await openMenu(page, "text=What if…");
-  await page.click('.menu-item:has-text("Crash n1 now")');
+slowBrowserTest(
+  "what if: a lengthened run keeps the original's figures and its failure, also in a link",
+  async (page) => {
+    const chunks: Uint8Array[] = [];
+    const { result } = runScenario(parse(FAILING), { write: (bytes) => void chunks.push(bytes) });
+    await page.goto(`${await serveViewer({ failing: Buffer.concat(chunks) })}failing/#t=4900000000`);
+    await replayDrawn(page);
+    await page.keyboard.press("1");
+    await openMenu(page, "text=What if…");
+    await page.click('.menu-item:has-text("Crash n1 now")');
 
-  async function checkFigures(): Promise<void> {
-    await page.waitForSelector(".compare-figures svg");
-    await settled(page);
-    const texts = await page.locator(".compare-figures .plot-field text").allTextContents();
-    const prose = texts.join(" ");
-    expect(prose).toContain("The figures cover the operations sent before 5s, when the original workload ends.");
-    expect(prose.match(/availability@original is [\d.]+%, but must be >= 82%/g)).toHaveLength(2);
+    async function checkFigures(): Promise<void> {
+      await page.waitForSelector(".compare-figures svg");
+      await settled(page);
+      const texts = await page.locator(".compare-figures .plot-field text").allTextContents();
+      const prose = texts.join(" ");
+      expect(prose).toContain("The figures cover the operations sent before 5s, when the original workload ends.");
+      expect(prose.match(/availability@original is [\d.]+%, but must be >= 82%/g)).toHaveLength(2);
 
-    // The legend of each run has a count for each outcome.
-    const counts = texts.flatMap((text) => /^(\d+) (served|delayed|timed out|failed)$/.exec(text)?.[1] ?? []);
-    expect(counts.reduce((sum, count) => sum + Number(count), 0)).toBe(2 * result.metrics["operations.invoked"]!);
-  }
-  await checkFigures();
-  expect(await page.textContent(".run-tab.is-open strong")).toMatch(/^lengthened to /);
+      // The legend of each run has a count for each outcome.
+      const counts = texts.flatMap((text) => /^(\d+) (served|delayed|timed out|failed)$/.exec(text)?.[1] ?? []);
+      expect(counts.reduce((sum, count) => sum + Number(count), 0)).toBe(2 * result.metrics["operations.invoked"]!);
+    }
+    await checkFigures();
+    expect(await page.textContent(".run-tab.is-open strong")).toMatch(/^lengthened to /);
 
-  const link = await page.evaluate(() => location.href);
-  await page.goto("about:blank");
-  await page.goto(link);
-  await checkFigures();
-});
+    const link = await page.evaluate(() => location.href);
+    await page.goto("about:blank");
+    await page.goto(link);
+    await checkFigures();
+  },
+);
 
 slowBrowserTest("a step goes to its event, and what if opens at the first fault", async (page) => {
   await page.goto(`${await serveViewer({})}?scenario=raft/stale-reads`);

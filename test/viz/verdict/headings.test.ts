@@ -9,7 +9,7 @@ import { matcherOf } from "../../../viz/find/matcher.ts";
 import { queryOfOperation } from "../../../viz/model/navigation/mechanisms.ts";
 import { Session } from "../../../viz/model/navigation/session.ts";
 import { headingOf } from "../../../viz/panes/heading.ts";
-import { sampled } from "../../cases.ts";
+import { sampled, slow } from "../../cases.ts";
 import { read } from "../../house/source.ts";
 import { testedProtocols } from "../../registry.ts";
 import { replayOf, type Replay } from "../replay.ts";
@@ -134,7 +134,7 @@ async function checkClaims(source: string) {
   return checked;
 }
 
-test("the README's replay names an operation of the outage, and a write that the old leader lacked", async () => {
+test("the README's replay names an operation of the outage, and a write that the old leader lacked", slow, async () => {
   const [, source] = /```yaml\n(# leader.yaml.*?)```/s.exec(read("README.md"))!;
   expect(await checkClaims(source!)).toEqual({ outage: 1, lack: 1 });
 });
@@ -204,7 +204,7 @@ faults: [{ at: 1500ms, for: 1500ms, partition: [[n1, n2, n3], rest] }]`);
 
 const seeds = Array.from({ length: sampled(2, 6) }, (_, index) => index + 1);
 
-test.each(testedProtocols)("the headings of %s agree with its events", async (protocol) => {
+test.each(testedProtocols)("the headings of %s agree with its events", slow, async (protocol) => {
   let outages = 0;
   for (const seed of seeds) {
     const fault = seed % 2 === 0 ? "isolate: random" : "crash: all";

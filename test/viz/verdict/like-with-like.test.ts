@@ -14,7 +14,7 @@ import type { BranchText, Change } from "../../../viz/model/wire.ts";
 import { changedScenario } from "../../../viz/worker/changed.ts";
 import { checksOf, commonGround } from "../../../viz/worker/sameChecks.ts";
 import { isKnown, scenarioFrom } from "../../../viz/workerRun.ts";
-import { isNightly, sampled } from "../../cases.ts";
+import { isNightly, sampled, slow } from "../../cases.ts";
 import { testedProtocols } from "../../registry.ts";
 import { replayOf, type Replay } from "../replay.ts";
 
@@ -69,7 +69,7 @@ test("more healthy seconds do not turn a failed limit into a pass, or count as h
   expect(effect.headline).toBe("The fault made no clear difference.");
 });
 
-test("a longer election timeout, which needs a longer run, does not help availability", async () => {
+test("a longer election timeout, which needs a longer run, does not help availability", slow, async () => {
   const original = await replayOf(
     FAILING.replace(", progress: { within: 2s }", "").replace("duration: 5s", "duration: 9s").replace("82%", "89%"),
   );
@@ -79,7 +79,7 @@ test("a longer election timeout, which needs a longer run, does not help availab
   expect(effect.differences.filter(({ isGain }) => isGain)).toEqual([]);
 });
 
-test("a crash of the leader is described by its harm", async () => {
+test("a crash of the leader is described by its harm", slow, async () => {
   const original = await replayOf(
     "protocol: raft\nduration: 3s\nworkload: { rate: 100/s }\noptions: { electionTimeout: 400ms..600ms }",
   );
@@ -90,7 +90,7 @@ test("a crash of the leader is described by its harm", async () => {
   expect(effect.headline).toMatch(/^The fault did harm: no operation succeeds for \d+ms, instead of no outage/);
 });
 
-test("a longer outage that both runs have does not hide the outage of an added fault", async () => {
+test("a longer outage that both runs have does not hide the outage of an added fault", slow, async () => {
   const original = await replayOf(`protocol: raft
 nodes: 3
 duration: 5s
@@ -113,7 +113,7 @@ workload: { rate: 100/s }
 options: { electionTimeout: 400ms..600ms }
 expect: { progress: { within: 1500ms } }`;
 
-test("a crash of the leader just before the original workload ends counts with its whole outage", async () => {
+test("a crash of the leader just before the original workload ends counts with its whole outage", slow, async () => {
   const original = await replayOf(STEADY);
   const leader = original.run.nodes.findIndex(
     (_, node) => original.run.roleAt(node, original.run.count - 1)!.role === "leader",
@@ -126,7 +126,7 @@ test("a crash of the leader just before the original workload ends counts with i
   expect(effect.headline).toMatch(/^The fault did harm: no operation succeeds for/);
 });
 
-test("an outage after the original workload is in neither the figures nor the headline", async () => {
+test("an outage after the original workload is in neither the figures nor the headline", slow, async () => {
   const original = await replayOf(STEADY);
   const fault = "{ at: 3500ms, for: 500ms, crash: all }";
   const { b, figures, effect } = await compared(original, { type: "fault", name: "crash", fault });
@@ -180,6 +180,7 @@ const seeds = Array.from({ length: sampled(1, 4) }, (_, index) => index + 1);
 
 test.each(testedProtocols)(
   "a late crash of %s is compared with the same workload, and never helps",
+  slow,
   async (protocol) => {
     for (const seed of seeds) {
       const original = await replayOf(`protocol: ${protocol}\nseed: ${seed}\nduration: 2s\nworkload: { rate: 10/s }`);
@@ -200,7 +201,7 @@ const bundled = Object.entries(bundledScenarios).filter(
   ([id]) => isNightly || /^(abd|chain)\/|leader-isolated/.test(id),
 );
 
-test.each(bundled)("%s accepts a crash at any time", (scenario, source) => {
+test.each(bundled)("%s accepts a crash at any time", slow, (scenario, source) => {
   const protocol = String(parse(source).protocol);
   // The page runs neither services nor modules that it was not given, and offers no fault beside a schedule.
   if (!isKnown(protocol)) return;

@@ -5,7 +5,7 @@ import { withAnswer } from "../../../sim/scenario/outcome/question.ts";
 import { run as runScenario } from "../../runs.ts";
 import { parse } from "../../determinism/scenarios.ts";
 import { barriersOn } from "../layout/access.ts";
-import { browserTest, serveViewer } from "../browser.ts";
+import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";
 import { drawn, replayDrawn } from "../idle.ts";
 
 /** Two primaries accept writes during the partition unless the old one is fenced. */
@@ -57,39 +57,42 @@ function hiddenInHeader(page: Page, selector: string): Promise<(string | null)[]
   );
 }
 
-browserTest("an outage shows its answer, its figures and every verdict, and the fix can be compared", async (page) => {
-  const result = await open(page, OUTAGE);
-  const { incident, question } = parse(OUTAGE);
-  const fixed = runScenario(incident!.cured).result;
-  const [lost, lostWithFix] = [result, fixed].map(({ metrics }) => String(metrics["writes.lost"]));
-  const row = (table: string): Promise<string[]> =>
-    page.locator(`${table} [role=row]:has-text("writes.lost") [role=cell]`).allTextContents();
+slowBrowserTest(
+  "an outage shows its answer, its figures and every verdict, and the fix can be compared",
+  async (page) => {
+    const result = await open(page, OUTAGE);
+    const { incident, question } = parse(OUTAGE);
+    const fixed = runScenario(incident!.cured).result;
+    const [lost, lostWithFix] = [result, fixed].map(({ metrics }) => String(metrics["writes.lost"]));
+    const row = (table: string): Promise<string[]> =>
+      page.locator(`${table} [role=row]:has-text("writes.lost") [role=cell]`).allTextContents();
 
-  await expect.poll(() => row(".finding")).toEqual(["61", lost, lostWithFix]);
-  await page.click(".tab.of-steps");
-  expect(await page.textContent(".finding-answer")).toBe(`It loses ${lost} writes.`);
-  const { changed } = withAnswer(result, question!, runScenario(question!.changed!).result).question!;
-  expect(await page.textContent(".finding-fix")).toContain(`With options.fencing: true: ${changed}`);
-  expect(await page.locator(".chip.is-expected").allTextContents()).toEqual([`!writes.lost: ${lost}, as expected`]);
-  // Six expectations, and two guarantees that the expected loss does not contradict.
-  expect(await page.textContent(".verdict-summary.is-expected")).toBe("1 expected violation, 8 passed");
-  expect(await page.locator(".lane-role").allTextContents()).toContain("primary");
-  expect(await barriersOn(page)).toEqual([]);
-  for (const width of [1024, 390]) {
-    await page.setViewportSize({ width, height: 844 });
-    await resized(page, width);
-    expect(await page.locator(".verdicts .chip").count()).toBe(2);
-    expect(await hiddenInHeader(page, ".verdicts .chip, .verdicts .chip span, .finding [role=cell]")).toEqual([]);
-  }
-  expect(await hiddenInHeader(page, ".run-title h1")).toEqual([]);
+    await expect.poll(() => row(".finding")).toEqual(["61", lost, lostWithFix]);
+    await page.click(".tab.of-steps");
+    expect(await page.textContent(".finding-answer")).toBe(`It loses ${lost} writes.`);
+    const { changed } = withAnswer(result, question!, runScenario(question!.changed!).result).question!;
+    expect(await page.textContent(".finding-fix")).toContain(`With options.fencing: true: ${changed}`);
+    expect(await page.locator(".chip.is-expected").allTextContents()).toEqual([`!writes.lost: ${lost}, as expected`]);
+    // Six expectations, and two guarantees that the expected loss does not contradict.
+    expect(await page.textContent(".verdict-summary.is-expected")).toBe("1 expected violation, 8 passed");
+    expect(await page.locator(".lane-role").allTextContents()).toContain("primary");
+    expect(await barriersOn(page)).toEqual([]);
+    for (const width of [1024, 390]) {
+      await page.setViewportSize({ width, height: 844 });
+      await resized(page, width);
+      expect(await page.locator(".verdicts .chip").count()).toBe(2);
+      expect(await hiddenInHeader(page, ".verdicts .chip, .verdicts .chip span, .finding [role=cell]")).toEqual([]);
+    }
+    expect(await hiddenInHeader(page, ".run-title h1")).toEqual([]);
 
-  await page.click("text=Compare both runs");
-  await expect
-    .poll(() => page.textContent(".compare-headline h1"))
-    .toContain(`${lostWithFix} lost writes instead of ${lost}`);
-  await drawn(page);
-  expect(await hiddenInHeader(page, ".compare-headline h1")).toEqual([]);
-});
+    await page.click("text=Compare both runs");
+    await expect
+      .poll(() => page.textContent(".compare-headline h1"))
+      .toContain(`${lostWithFix} lost writes instead of ${lost}`);
+    await drawn(page);
+    expect(await hiddenInHeader(page, ".compare-headline h1")).toEqual([]);
+  },
+);
 
 browserTest("membership is a matrix of opinions, and a dense timeline follows the selected node", async (page) => {
   const text = "version: 1\nprotocol: gossip-swim\nnodes: 8\nduration: 12s\nfaults: [{ at: 1s, isolate: n8 }]\n";

@@ -1,7 +1,7 @@
 // @module-tag browser
 import { expect } from "vitest";
 import { pack } from "../../../viz/model/navigation/origin.ts";
-import { browserTest, serveViewer } from "../browser.ts";
+import { serveViewer, slowBrowserTest } from "../browser.ts";
 import { replayDrawn } from "../idle.ts";
 
 const text = `# Remarks
@@ -15,7 +15,7 @@ ${["<b>", "b", "c", "d"].map((name) => `  - { name: "${name}", when: election.wo
 expect: { invariants: true }
 `;
 
-browserTest("the replay and its other seeds show three remarks, and the rest on request", async (page) => {
+slowBrowserTest("the replay and its other seeds show three remarks, and the rest on request", async (page) => {
   await page.goto(`${await serveViewer({})}?run#run=${await pack(text)}`);
   await replayDrawn(page);
   await page.click(".tab.of-steps");

@@ -9,7 +9,7 @@ import { expect } from "vitest";
 import { emptyFolder, splitbrain } from "../../cli/cli.ts";
 import { PYTHON } from "../../guests/programs/support.ts";
 import { barriersOn } from "../layout/access.ts";
-import { browserTest, slowBrowserTest } from "../browser.ts";
+import { slowBrowserTest } from "../browser.ts";
 import { drawn, replayDrawn } from "../idle.ts";
 
 const MARKUP = `// </script><img src=x onerror="alert(1)"> &amp;`;
@@ -78,7 +78,7 @@ const crossedLabels = (page: Page): Promise<(string | null)[]> =>
     });
   });
 
-browserTest("the source pane follows the step and its frames, and shows code as text", async (page) => {
+slowBrowserTest("the source pane follows the step and its frames, and shows code as text", async (page) => {
   const { printed } = await open(page, { run: "./api.js" });
   expect(printed).toContain("only these excerpts: api.js:1-21, test.js:1-3.");
   expect(await page.locator(".source-extent").textContent()).toContain("24 lines of api.js and test.js");

@@ -14,6 +14,7 @@ import { outcomeOfTrace } from "../../../viz/worker/outcome.ts";
 import { wordsOf } from "../../../viz/workerRun.ts";
 import { sequenceOf } from "../../../viz/worker/sequence/of-trace.ts";
 import { runSummary } from "../../../viz/worker/summary.ts";
+import { slow } from "../../cases.ts";
 import { openTrace } from "../open.ts";
 import { ordinaryScenario, sharedTrace, testedProtocols } from "../../registry.ts";
 
@@ -64,7 +65,7 @@ function isCut(text: string): boolean {
 test.each([
   ...testedProtocols.map((protocol) => [protocol, ordinaryScenario(protocol)]),
   ...["kafka/open-transaction", "workflow/cancelled-activity"].map((name) => [name, bundled(name)]),
-])("the story of %s has no cut list or record", async (_, source) => {
+])("the story of %s has no cut list or record", slow, async (_, source) => {
   const { summary, session, texts, events, trace } = await open(source);
   const { troubles } = session.run.story;
   const { events: meanings = {} } = protocols[trace.header.protocol]!;

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { protocols } from "../../../protocols/index.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
+import { slow } from "../../cases.ts";
 import { run as runScenario } from "../../runs.ts";
 import { readTrace } from "../../../sim/trace/decode.ts";
 import type { TraceEvent } from "../../../sim/trace/event.ts";
@@ -243,7 +244,7 @@ test("a change that leaves enough time alters no time", () => {
   expect([file.duration, file.workload.until]).toEqual(["10s", undefined]);
 });
 
-test.each(testedProtocols)("%s keeps every check after a crash just before the end", (protocol) => {
+test.each(testedProtocols)("%s keeps every check after a crash just before the end", slow, (protocol) => {
   const { before, after } = withCrash(`protocol: ${protocol}\nduration: 8s\nworkload: { rate: 5/s }`, 7.9e9);
   const namesOf = (checks: readonly string[]) => checks.map((check) => check.split(" ")[0]);
   expect(namesOf(after)).toEqual(expect.arrayContaining(namesOf(before)));
