@@ -1,9 +1,9 @@
 /** The order in which test files start. */
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { finishedAt, nightOf } from "./nightly/results.mjs";
-import { cpuSecondsOf, filesOfParts } from "./tiers.mjs";
+import { cpuSecondsOf, tagsOf, testFiles } from "./tiers.mjs";
 
-const PROGRAMS = new Set(filesOfParts(["programs"]));
+const PROGRAMS = new Set(testFiles.filter((file) => tagsOf(file).includes("programs")));
 
 function sorted(files: TestSpecification[], rankOf: (file: string) => number): TestSpecification[] {
   const group = ({ project }: TestSpecification): number => project.config.sequence.groupOrder;

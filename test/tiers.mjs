@@ -9,6 +9,7 @@ export const FILE_TAGS = {
   core: "Runs in `npm test`.",
   "real-time": "Runs clusters on the wall clock, so it runs alone.",
   package: "Installs the package.",
+  extended: "Runs in `.ci/run` only if that part is named.",
   browser: "Needs Chromium.",
   programs: "Needs Linux and a C compiler, a server or another program.",
 };

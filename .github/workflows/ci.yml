@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [static, core, real-time, package, browser, programs, long]
+        part: [static, core, real-time, package, extended, browser, programs, long]
     runs-on: ubuntu-latest
     # .ci/run installs Debian's packages. Ubuntu's Chromium is a snap.
     container:

@@ -1,4 +1,5 @@
 // @module-tag programs
+// @module-tag extended
 import { describe, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { run } from "../runs.ts";

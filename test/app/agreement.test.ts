@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Every command gives the same account of a run. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Which volume `assess` finds, and which faults erase it. The outcomes are from Docker's and Kubernetes's manuals. */
 import { join } from "node:path";
 import { expect, test } from "vitest";

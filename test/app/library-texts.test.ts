@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, test, vi } from "vitest";
 import { assertProperty, defineInvariant, run } from "../../sim/index.ts";
 import { emptyFolder } from "../cli/cli.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** A check that cannot fail is reported, in every form, from every origin and by every caller. */
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";

@@ -1,3 +1,4 @@
+// @module-tag extended
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { watchMutant } from "../../sim/campaign/audit/deeds.ts";

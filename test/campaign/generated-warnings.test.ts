@@ -1,3 +1,4 @@
+// @module-tag extended
 import { writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { listPapers } from "../bench/papers/index.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Every kind of remark reaches every output. A new row in the table of kinds needs no change here. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { protocols } from "../../protocols/index.ts";

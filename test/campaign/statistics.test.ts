@@ -1,3 +1,4 @@
+// @module-tag extended
 import { describe, expect, it } from "vitest";
 import fc from "fast-check";
 import { inverseNormal } from "../../sim/kernel/math.ts";

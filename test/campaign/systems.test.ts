@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Drawn scenarios for protocols whose nodes have roles. */
 import fc from "fast-check";
 import { expect, it } from "vitest";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Whatever a protocol replies, a run ends in a verdict and `check` in a verdict or an input error. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";

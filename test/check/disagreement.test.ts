@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, test } from "vitest";
 import { sampled } from "../cases.ts";
 import { firstDisagreement, pairs } from "./pairs.ts";

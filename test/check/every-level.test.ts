@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Each level of each model, with a plain `expect`: a correct system passes, and a broken one fails. */
 import { describe, expect, test } from "vitest";
 import { anyModelOf, levelsFor, models, transactionModels } from "../../sim/check/index.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 import { readFileSync } from "node:fs";
 import { parse } from "yaml";
 import { describe, expect, it } from "vitest";

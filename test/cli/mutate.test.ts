@@ -1,3 +1,4 @@
+// @module-tag extended
 import { describe, expect, it } from "vitest";
 import type { MutateResult } from "../../sim/app/mutate/result.ts";
 import { slow } from "../cases.ts";

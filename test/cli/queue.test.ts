@@ -1,4 +1,5 @@
 // @module-tag programs
+// @module-tag extended
 import type { ChildProcess } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, test, vi } from "vitest";
 import { loadText } from "../../sim/app/load/loaded.ts";
 import { failureStory } from "../../sim/diagnose/failure/find.ts";

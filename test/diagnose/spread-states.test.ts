@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Under a random workload, what a followed write shows is compared with the replicas' states in the trace. */
 import { describe, expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Which conflict, stale read and catch-up the steps of a default workload follow, against the run's own events. */
 import { describe, expect, test } from "vitest";
 import { summaryOf } from "../../sim/diagnose/failure/summary.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Writes that are followed to their replicas, against a recount from the trace and runs with a known answer. */
 import { describe, expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";

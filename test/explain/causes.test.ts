@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Waits whose cause follows from the scenario's construction, in the report and in the replay. */
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** The headline of runs whose main fact follows from their construction. */
 import { expect, test } from "vitest";
 import { inOrderOfImportance, type Fact } from "../../sim/explain/facts/kinds.ts";

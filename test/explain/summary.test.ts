@@ -1,3 +1,4 @@
+// @module-tag extended
 /** A run has one summary: its figures are the same wherever it is shown, and usual behaviour is not a fault's harm. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** The explorer and the simulator are two hosts of one runtime. A random path of the first must be a run of the second. */
 import { expect, test } from "vitest";
 import { Stream } from "../../sim/kernel/stream.ts";

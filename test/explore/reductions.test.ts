@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, test } from "vitest";
 import { explore, type ScenarioObject } from "../../sim/library.ts";
 import { isNightly } from "../cases.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, test } from "vitest";
 import { explore, run } from "../../sim/library.ts";
 import { defineProtocol, ms, type Protocol } from "../../sim/protocol.ts";

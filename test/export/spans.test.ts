@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, test } from "vitest";
 import { logs } from "../../sim/export/logs/lines.ts";
 import { otlp } from "../../sim/export/otlp.ts";

@@ -20,7 +20,7 @@ test.each(["// TAG browser", "//TAG browser", "/** TAG browser */", "/**\n * Sum
   (comment) => expect(tagsIn(comment.replace("TAG", "@module-tag"))).toEqual(["browser"]),
 );
 
-test("both .ci/run and the workflow run every part", () => {
+test(".ci/run knows every part, and the workflow runs each", () => {
   const parts = ["static", ...CI_PARTS];
   expect(read(".ci/run")).toContain(`all_parts=(${parts.join(" ")})`);
   expect(read(".github/workflows/ci.yml")).toContain(`part: [${parts.join(", ")}]`);

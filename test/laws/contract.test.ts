@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Two laws of the contract, over the registry. The nightly tries more seeds. */
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";

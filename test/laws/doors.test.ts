@@ -1,3 +1,4 @@
+// @module-tag extended
 /** `hunt`, `assertProperty` and `verify` give the same verdict and the same diagnostics for the same runs. */
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Without faults, at a constant latency and a load that the protocol can serve, no operation times out. */
 import { expect, test } from "vitest";
 import { run } from "../runs.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Adding a limit to `expect` only adds a check. It never turns a failure into a pass. */
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";

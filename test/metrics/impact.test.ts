@@ -1,3 +1,4 @@
+// @module-tag extended
 /** The impact of faults: recounts from histories and traces, and systems whose answer follows from their design. */
 import { describe, expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Metrics of whole runs, each against a figure that is taken from the trace or the scenario. */
 import { describe, expect, test } from "vitest";
 import { slow } from "../cases.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Two properties of every built-in metric: it equals a naive recount, and an irrelevant change leaves it as it is. */
 import fc from "fast-check";
 import { expect, test } from "vitest";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /**
  * Compares each replica's catch-up time with its states, for the whole registry, on a network that reorders messages.
  *

@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, test } from "vitest";
 import { gapText } from "../../sim/explain/leader-gaps.ts";
 import type { LeaderGap } from "../../sim/metrics/leader-gap.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Every kind of fact that a report can state is derived again from the trace, by other code. */
 import { expect, test } from "vitest";
 import { factKinds, type FactKind } from "../../sim/explain/facts/kinds.ts";

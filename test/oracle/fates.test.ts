@@ -1,3 +1,4 @@
+// @module-tag extended
 /** The fates of single operations, and the conclusions from them, in runs whose answer follows from their design. */
 import { describe, expect, test } from "vitest";
 import { reservationOf } from "../../sim/explain/remarks/words.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /**
  * A broken system must look broken. Every bundled protocol is broken in crude ways and held to generous expectations about
  * liveness, latency and lag, none of which may pass. Any other limit may pass only with a verdict that names the harm.

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** A crash between an effect and its acknowledgement, and what clients and workers do when they are cut off. */
 import { describe, expect, test } from "vitest";
 import { slow } from "../cases.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** The counts of the messaging models equal recounts from the history and the messages, without the models' events. */
 import { describe, expect, it } from "vitest";
 import { sampled } from "../cases.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** The declared state types are complete, and `describe PROTOCOL state` is generated from them. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";

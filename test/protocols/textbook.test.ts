@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Runs every file in protocols/NAME/textbook. Each states the outcome that its source gives. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Reports whose main fact follows from the scenario's construction. */
 import { expect, test } from "vitest";
 import { slow } from "../cases.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import { serialize } from "node:v8";

@@ -1,3 +1,4 @@
+// @module-tag extended
 import { describe, expect, it, test } from "vitest";
 import { check, isolationLevels, readHistory } from "../../sim/check/index.ts";
 import { formatHistory, type HistoryEvent } from "../../sim/check/history.ts";

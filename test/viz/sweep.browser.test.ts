@@ -1,4 +1,5 @@
 // @module-tag browser
+// @module-tag extended
 import { readFileSync } from "node:fs";
 import type { Page } from "playwright-core";
 import { describe, expect } from "vitest";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Nothing may recover a fact from our own sentences: with all of them garbled, every result must stay the same. */
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { fileURLToPath } from "node:url";

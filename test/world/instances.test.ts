@@ -1,3 +1,4 @@
+// @module-tag extended
 import { describe, expect, it } from "vitest";
 import { lwwRegister } from "../../protocols/lww-register/index.ts";
 import { raft } from "../../protocols/raft/index.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Bandwidth and queues: what a message waits for its link. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";

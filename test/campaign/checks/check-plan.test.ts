@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Every declared guarantee and invariant is either evaluated or reported, whatever starts the runs. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { protocols } from "../../../protocols/index.ts";

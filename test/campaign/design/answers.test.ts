@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, test } from "vitest";
 import { jobAt } from "../../../sim/campaign/design/design.ts";
 import { runJob } from "../../../sim/campaign/jobs/run-job.ts";

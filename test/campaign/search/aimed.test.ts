@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Aimed walks, on models of public bugs. Each model's source says what its fix is. */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";

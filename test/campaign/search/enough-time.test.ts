@@ -1,3 +1,4 @@
+// @module-tag extended
 /** A hunt gives a protocol the time that it needs, and checks its guarantees in most runs. */
 import { expect, test, vi } from "vitest";
 import { protocols } from "../../../protocols/index.ts";

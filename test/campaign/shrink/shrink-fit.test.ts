@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, it } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { scenarioFrom } from "../../../sim/campaign/shrink/candidate.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /**
  * A shrunk failure is still the user's bug: the fixed design passes the file.
  *

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** The law of shrinking: a counterexample's world is no harsher than the one that the user stated. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";

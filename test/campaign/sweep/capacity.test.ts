@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Capacity and utilisation against queueing theory. */
 import { expect, test } from "vitest";
 import { shardsFor } from "../../../sim/campaign/capacity/shards.ts";

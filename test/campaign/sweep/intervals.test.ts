@@ -1,3 +1,4 @@
+// @module-tag extended
 import { describe, expect, test } from "vitest";
 import { studentQuantile } from "../../../sim/campaign/statistics/bootstrap.ts";
 import { meanConfidence } from "../../../sim/campaign/statistics/mean.ts";

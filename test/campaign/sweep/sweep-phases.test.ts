@@ -1,3 +1,4 @@
+// @module-tag extended
 /** A crash loses what was not flushed: on average half a period's work, and with a fixed `at` anything up to a whole. */
 import { expect, test } from "vitest";
 import { slow } from "../../cases.ts";

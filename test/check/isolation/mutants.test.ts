@@ -1,3 +1,4 @@
+// @module-tag extended
 import { afterAll, expect, test } from "vitest";
 import { Copies } from "../mutated.ts";
 import { judgeMutants } from "./mutants.ts";

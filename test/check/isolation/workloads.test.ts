@@ -1,3 +1,4 @@
+// @module-tag extended
 import { describe, expect, test } from "vitest";
 import { check, verifyTransactions } from "../../../sim/check/index.ts";
 import { judgeIsolation } from "../../../sim/check/isolation/judge.ts";

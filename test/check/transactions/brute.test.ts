@@ -1,3 +1,4 @@
+// @module-tag extended
 import fc from "fast-check";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { Graph, RW, SESSION, TIME, WR, WW } from "../../../sim/check/transactions/graph.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** A post-mortem blames only what a rerun has shown to matter. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** `hunt --verbose` says where the time goes. */
 import { expect, test } from "vitest";
 import { splitbrain } from "../cli.ts";

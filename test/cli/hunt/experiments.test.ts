@@ -1,3 +1,4 @@
+// @module-tag extended
 /** A hunt of an experiment takes the cell that `run` takes. */
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";

@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, test } from "vitest";
 import { splitbrain } from "../cli.ts";
 import { folderWith, moduleWith, withModule } from "../hunting.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, it } from "vitest";
 import { splitbrain } from "../cli.ts";
 import { folderWith, huntJson } from "../hunting.ts";

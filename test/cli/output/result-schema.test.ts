@@ -1,3 +1,4 @@
+// @module-tag extended
 /** `schema/result.json` accepts real results, and describes each of their fields. */
 import { expect, test } from "vitest";
 import { emptyFolder, splitbrain } from "../cli.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** `run` under signals, suspension, a lack of memory and a second run. */
 import { readdirSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";

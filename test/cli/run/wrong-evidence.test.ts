@@ -1,3 +1,4 @@
+// @module-tag extended
 /** A check does not hold, or fail, on evidence that does not show it. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** A sweep of several users' designs: their modules, their common window, and the Markdown that reports them. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// @module-tag extended
 import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";

@@ -1,4 +1,5 @@
 // @module-tag programs
+// @module-tag extended
 /** The cause of a failure in real programs, whose bugs are known. */
 import { expect, test } from "vitest";
 import { storyCode, storyLines } from "../../../sim/explain/data/report.ts";

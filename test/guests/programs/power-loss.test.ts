@@ -1,4 +1,5 @@
 // @module-tag programs
+// @module-tag extended
 /** A crash loses what ext4 may lose with its default options, and nothing else. */
 import { expect } from "vitest";
 import { sampled } from "../../cases.ts";

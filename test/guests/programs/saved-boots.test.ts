@@ -1,4 +1,5 @@
 // @module-tag programs
+// @module-tag extended
 /** The reference for a saved boot is the same run with real restarts. */
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";

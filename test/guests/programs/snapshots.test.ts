@@ -1,4 +1,5 @@
 // @module-tag programs
+// @module-tag extended
 /** A run that branches from a snapshot must equal the same run from nothing, whatever earlier branches have done. */
 import { execSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";

@@ -1,4 +1,5 @@
 // @module-tag programs
+// @module-tag extended
 /** Each program in `stacks/` ends a line with `write`, `sync`, `rename`, `send` or `wait` where it does that. */
 import { execSync } from "node:child_process";
 import { cpSync, readFileSync } from "node:fs";

@@ -1,4 +1,5 @@
 // @module-tag programs
+// @module-tag extended
 /** Each preset agrees with the recordings of its real program. The nightly checks those against the program itself. */
 import { expect, test } from "vitest";
 import { dated, isNightly, slow } from "../../cases.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Each shared feature, on every consensus protocol that has it. */
 import { describe, expect, it } from "vitest";
 import { epaxosWith, hotStuffWith, multiPaxosWith, raftWith, run, viewstampedWith } from "../../../sim/library.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, test } from "vitest";
 import { types } from "../../../protocols/crdt/index.ts";
 import { dated, sampled } from "../../cases.ts";

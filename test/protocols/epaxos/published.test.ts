@@ -1,3 +1,4 @@
+// @module-tag extended
 import { describe, expect, it } from "vitest";
 import { ms } from "../../../sim/protocol.ts";
 import { bundled, load, runFile } from "../running.ts";

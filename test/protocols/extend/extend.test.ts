@@ -1,3 +1,4 @@
+// @module-tag extended
 import { describe, expect, expectTypeOf, test } from "vitest";
 import { watchRules } from "../../../sim/campaign/audit/rules.ts";
 import { combine, defineInvariant, defineProtocol, explore, extend, ms } from "../../../sim/index.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, test } from "vitest";
 import { protocols, run, withMutant, type AnyProtocol } from "../../../sim/index.ts";
 import { craq, gridPaxos, leastOutstanding, masterLease, unanimousElections, witness } from "./published.ts";

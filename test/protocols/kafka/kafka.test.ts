@@ -1,3 +1,4 @@
+// @module-tag extended
 import { describe, expect, it } from "vitest";
 import { assignRanges, assignSticky, withholdMoving } from "../../../protocols/kafka/broker/assignors.ts";
 import { protocols } from "../../../protocols/index.ts";

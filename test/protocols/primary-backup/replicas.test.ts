@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Read replicas against the closed forms for exponential apply lag. */
 import { describe, expect, it } from "vitest";
 import { answered, completed, counted, expectQuoted, latencyOf, mean, percentile, staleShare } from "../answers.ts";

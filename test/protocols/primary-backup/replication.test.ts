@@ -1,3 +1,4 @@
+// @module-tag extended
 /** The replication modes against what the MySQL, Redis and Patroni manuals say. */
 import { describe, expect, it } from "vitest";
 import { run } from "../../../sim/index.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Few runs of the experiments beside their published figures; `splitbrain sweep` has the whole of them. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";

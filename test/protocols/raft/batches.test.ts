@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, test } from "vitest";
 import type { RunResult } from "../../../sim/result/result.ts";
 import { run } from "../../runs.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** The table in "Causal Consistency and Read and Write Concerns" of MongoDB's manual. */
 import { describe, expect, it } from "vitest";
 import { bundledScenarios } from "../../../sim/scenario/bundled.ts";

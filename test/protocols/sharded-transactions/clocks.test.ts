@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Commit wait and uncertainty intervals, within their bounds and beyond them. */
 import { expect, it } from "vitest";
 import { bundledScenarios } from "../../../sim/scenario/bundled.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Clients succeed as long as the server is up, so a broken workflow has to show elsewhere. */
 import { describe, expect, it } from "vitest";
 import { run } from "../../runs.ts";

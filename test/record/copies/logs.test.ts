@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, test } from "vitest";
 import type { TraceEvent } from "../../../sim/trace/event.ts";
 import { apart, during, scripted, simulate, step, wipe, writes } from "./scripted.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** The loader, the JSON Schema, the types and `describe` accept the same names, for every protocol. */
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** No value of an option or of a fault's parameter may cause an internal error: it is rejected, or the run has a verdict. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";

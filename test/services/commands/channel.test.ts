@@ -1,4 +1,5 @@
 // @module-tag programs
+// @module-tag extended
 /** The channel for assertions, as real programs write to it. */
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,5 @@
 // @module-tag programs
+// @module-tag extended
 /** Ordinary mistakes in a test of commands get no unqualified pass, and a sound test gets no warning. */
 import { expect } from "vitest";
 import { programTest } from "../../guests/programs/support.ts";

@@ -1,4 +1,5 @@
 // @module-tag programs
+// @module-tag extended
 /** What an existing suite needs: its ports, its date, its own pace, and no false alarm. */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";

@@ -1,4 +1,5 @@
 // @module-tag programs
+// @module-tag extended
 /** `new services --from`, against the rules of the Compose specification and the Dockerfile reference. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

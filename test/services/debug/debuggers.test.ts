@@ -1,4 +1,5 @@
 // @module-tag programs
+// @module-tag extended
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";

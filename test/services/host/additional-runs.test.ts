@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Hunts of services: what `reliable` rules out, and the runs that reach a program's own timers. */
 import { join } from "node:path";
 import { expect, test } from "vitest";

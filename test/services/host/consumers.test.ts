@@ -1,3 +1,4 @@
+// @module-tag extended
 /** A consumer's bugs are named, and the same faults pass once the bug is fixed. */
 import { expect, test } from "vitest";
 import { storyLines } from "../../../sim/explain/data/report.ts";

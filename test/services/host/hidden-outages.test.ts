@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Systems that are partly out of service while calls succeed, each beside its correct version. */
 import { expect, test } from "vitest";
 import { run } from "../../runs.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** What contradicts a pass, what is no cause, and what a crash keeps. */
 import fc from "fast-check";
 import { expect, test } from "vitest";

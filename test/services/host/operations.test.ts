@@ -1,3 +1,4 @@
+// @module-tag extended
 /** A test's `operations` and `leader`, against a store that replicates in the background and has no real election. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// @module-tag extended
 import fs from "node:fs";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { hadOnlyFixedFaults } from "../../../sim/campaign/fixed-faults.ts";

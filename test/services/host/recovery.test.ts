@@ -1,3 +1,4 @@
+// @module-tag extended
 /** A worker that takes jobs from a broker, and does or does not connect again after it has lost its connection. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// @module-tag extended
 /** A store's report, on runs whose answer is known by construction, and against the recounts of a protocol's facts. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

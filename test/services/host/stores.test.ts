@@ -1,3 +1,4 @@
+// @module-tag extended
 /** Request templates against a small store: a primary that copies each write to its backups before it replies. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

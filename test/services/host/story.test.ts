@@ -1,3 +1,4 @@
+// @module-tag extended
 /** The cause of a failed test, on services whose bugs are on known lines. */
 import { expect, test } from "vitest";
 import { parse as parseYaml } from "yaml";

@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, test } from "vitest";
 import { folders } from "../../guests/async/support.ts";
 import { project } from "./support.ts";

@@ -1,4 +1,5 @@
 // @module-tag programs
+// @module-tag extended
 /** Services in two tiny images: one with this machine's shell and glibc, and one with only a static program. */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";

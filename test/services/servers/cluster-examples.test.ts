@@ -1,4 +1,5 @@
 // @module-tag programs
+// @module-tag extended
 /** The examples of real clusters, with the commands that `new example` prints. */
 import { execSync } from "node:child_process";
 import { existsSync } from "node:fs";

@@ -1,4 +1,5 @@
 // @module-tag programs
+// @module-tag extended
 /** The example of programs/consumers.md, with NATS's default timeouts. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,5 @@
 // @module-tag programs
+// @module-tag extended
 import { fileURLToPath } from "node:url";
 import { expect } from "vitest";
 import { sampled } from "../../cases.ts";

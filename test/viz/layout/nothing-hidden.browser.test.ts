@@ -1,4 +1,5 @@
 // @module-tag browser
+// @module-tag extended
 /** What the user typed or opened stays, and an error appears beside its cause. Text is typed key by key. */
 import { gzipSync } from "node:zlib";
 import type { Locator, Page } from "playwright-core";

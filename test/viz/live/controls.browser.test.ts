@@ -1,4 +1,5 @@
 // @module-tag browser
+// @module-tag extended
 import { beforeAll, expect } from "vitest";
 import { barriersOn } from "../layout/access.ts";
 import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";

@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { run as runScenario } from "../../runs.ts";

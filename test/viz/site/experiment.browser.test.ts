@@ -1,4 +1,5 @@
 // @module-tag browser
+// @module-tag extended
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";

@@ -1,4 +1,5 @@
 // @module-tag browser
+// @module-tag extended
 import { gzipSync } from "node:zlib";
 import type { Page, Route } from "playwright-core";
 import { beforeAll, expect } from "vitest";

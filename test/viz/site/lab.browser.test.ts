@@ -1,4 +1,5 @@
 // @module-tag browser
+// @module-tag extended
 /** Small things that a user meets when changing and running scenarios. */
 import type { Page } from "playwright-core";
 import { expect } from "vitest";

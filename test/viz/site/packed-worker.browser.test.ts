@@ -1,4 +1,5 @@
 // @module-tag browser
+// @module-tag extended
 /** The package has the viewer's worker once, compressed. */
 import { cpSync, truncateSync } from "node:fs";
 import { join } from "node:path";

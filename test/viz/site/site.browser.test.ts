@@ -1,4 +1,5 @@
 // @module-tag browser
+// @module-tag extended
 /** `npm run site`. The nightly builds the whole manual; otherwise two real pages and one of awkward text stand for it. */
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

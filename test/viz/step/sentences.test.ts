@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { handledOf, ownSentence, sentenceOf } from "../../../sim/diagnose/calls/wording.ts";

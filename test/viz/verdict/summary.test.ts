@@ -1,3 +1,4 @@
+// @module-tag extended
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parse } from "yaml";

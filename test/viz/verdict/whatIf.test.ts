@@ -1,3 +1,4 @@
+// @module-tag extended
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { protocols } from "../../../protocols/index.ts";
