@@ -71,7 +71,7 @@ test("a late message's story has the change, the write that it undoes, the viola
   expect(copies[1]).toMatchObject({
     text: "replica receives Copy {key: cart, version: 1, value: 1} from primary, sent in step 1, 90ms earlier",
     details: ["items[cart].version: 2 → 1", "items[cart].value: 2 → 1"],
-    place: "failure-story.test.ts:26",
+    place: "failure-story.test.ts:27",
   });
   expect(steps!.at(-1)!.text).toBe("replica went back to an older cart");
   expect(violated).toEqual({ node: "replica", field: "items" });
