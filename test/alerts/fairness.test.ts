@@ -1,4 +1,3 @@
-// @module-tag extended
 import { expect, test } from "vitest";
 import { run } from "../runs.ts";
 import { scenarioOf } from "./scenario.ts";

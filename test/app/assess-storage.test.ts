@@ -1,4 +1,3 @@
-// @module-tag extended
 /** Which volume `assess` finds, and which faults erase it. The outcomes are from Docker's and Kubernetes's manuals. */
 import { join } from "node:path";
 import { expect, test } from "vitest";

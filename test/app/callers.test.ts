@@ -1,4 +1,3 @@
-// @module-tag extended
 /** The command line, the library, `assertProperty` and the browser's worker give the same account. */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

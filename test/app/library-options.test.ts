@@ -1,4 +1,3 @@
-// @module-tag extended
 /** The library inside a test runner, which checks no types and has its own timers. */
 import { spawnSync } from "node:child_process";
 import { pathToFileURL } from "node:url";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import { expect, test, vi } from "vitest";
 import { assertProperty, defineInvariant, run } from "../../sim/index.ts";
 import { emptyFolder } from "../cli/cli.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** The scenario that a failed test saves names its modules, so it runs without any flag. */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A violation has the same steps in either form and from every origin, and those steps alone cause it. */
 import { expect, test } from "vitest";
 import { failureStory } from "../../sim/diagnose/failure/find.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A first invariant: its mistakes are reported as such, and the fields and protocol names can be looked up. */
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

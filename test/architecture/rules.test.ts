@@ -1,4 +1,3 @@
-// @module-tag extended
 /* oxlint-disable require-yield -- A handler is a generator even if it makes no call. */
 import { expect, test } from "vitest";
 import { defineArchitecture, ms, run, seconds } from "../../sim/library.ts";

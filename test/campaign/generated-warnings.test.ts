@@ -1,4 +1,3 @@
-// @module-tag extended
 import { writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";

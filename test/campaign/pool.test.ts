@@ -1,4 +1,3 @@
-// @module-tag extended
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import { describe, expect, it } from "vitest";
 import fc from "fast-check";
 import { inverseNormal } from "../../sim/kernel/math.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** Drawn scenarios for protocols whose nodes have roles. */
 import fc from "fast-check";
 import { expect, it } from "vitest";

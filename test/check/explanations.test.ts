@@ -1,4 +1,3 @@
-// @module-tag extended
 import { describe, expect, test } from "vitest";
 import { check, isolationLevels, judgedOf, knownLevels, levels, modelOf, models, type Operation, transactionModels, transactionsOf, type Verdict, type Verification, verify, verifyBag, verifyBank, verifyMessages, verifyTransactions } from "../../sim/check/index.ts";
 import type { Transaction, TransactionModel } from "../../sim/check/transactions/transaction.ts";

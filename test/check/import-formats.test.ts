@@ -1,4 +1,3 @@
-// @module-tag extended
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { beginReading, formats, HistoryError, type HistoryEvent, judgeListAppend, operationsOf, readHistory, type Recording } from "../../sim/check/index.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { check, type HistoryEvent, implies, isolationLevels, knownLevels, levels, type Operation, operationsOf } from "../../sim/check/index.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { check, modelOf, type Operation, type Verdict } from "../../sim/check/index.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";

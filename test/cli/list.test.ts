@@ -1,4 +1,3 @@
-// @module-tag extended
 import { readFileSync } from "node:fs";
 import { parse } from "yaml";
 import { describe, expect, it } from "vitest";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import { expect, test, vi } from "vitest";
 import { loadText } from "../../sim/app/load/loaded.ts";
 import { failureStory } from "../../sim/diagnose/failure/find.ts";
@@ -71,7 +70,7 @@ test("a late message's story has the change, the write that it undoes, the viola
   expect(copies[1]).toMatchObject({
     text: "replica receives Copy {key: cart, version: 1, value: 1} from primary, sent in step 1, 90ms earlier",
     details: ["items[cart].version: 2 → 1", "items[cart].value: 2 → 1"],
-    place: "failure-story.test.ts:27",
+    place: "failure-story.test.ts:26",
   });
   expect(steps!.at(-1)!.text).toBe("replica went back to an older cart");
   expect(violated).toEqual({ node: "replica", field: "items" });

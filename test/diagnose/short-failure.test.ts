@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A failure's steps have its cause, and its rows keep it. Each protocol here has one planted bug. */
 import { expect, test } from "vitest";
 import { failureStory } from "../../sim/diagnose/failure/find.ts";

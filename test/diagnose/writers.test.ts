@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A failure's rows include the step that is wrong. Each protocol here has one planted bug, which the test names. */
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** The timeline's costs, reasons and controls, on runs whose answer follows from their construction. */
 import { expect, test } from "vitest";
 import { runAlone } from "../../sim/app/run/run.ts";

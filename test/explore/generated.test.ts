@@ -1,4 +1,3 @@
-// @module-tag extended
 /** Small random protocols: the reductions, the plain search and the simulator must agree on what is reachable. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Stream } from "../../sim/kernel/stream.ts";

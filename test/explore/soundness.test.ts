@@ -1,4 +1,3 @@
-// @module-tag extended
 /** Each protocol here has a bug that a plausible shortcut in the explorer would hide. */
 import { describe, expect, test } from "vitest";
 import { explore, ms } from "../../sim/library.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import { expect, test } from "vitest";
 import { logs } from "../../sim/export/logs/lines.ts";
 import { otlp } from "../../sim/export/otlp.ts";

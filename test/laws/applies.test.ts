@@ -1,4 +1,3 @@
-// @module-tag extended
 /**
  * Whether a liveness guarantee applies depends on the cluster's state, and not on how the scenario spells it:
  *

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** What was not tested does not pass, and what a correct check does stays a pass. */
 import { expect, test, vi } from "vitest";
 import { assertProperty, defineInvariant, run, verify } from "../../sim/index.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** The start and the end of a run do not distort its figures. */
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";

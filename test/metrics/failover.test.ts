@@ -1,4 +1,3 @@
-// @module-tag extended
 /** `failover.time`, against the events of the run, and the election metrics that miss a failover. */
 import { expect, test } from "vitest";
 import { seconds } from "../../sim/kernel/time.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { run } from "../../sim/library.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import { describe, expect, test } from "vitest";
 import { sliceLines } from "../../sim/cli/run/slices.ts";
 import type { ReportStyle } from "../../sim/cli/run/report.ts";

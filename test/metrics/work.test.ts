@@ -1,4 +1,3 @@
-// @module-tag extended
 /** Work and unchecked harm, in a protocol whose schedule is fixed, so that every count can be worked out by hand. */
 import { describe, expect, test } from "vitest";
 import { verdictSentence } from "../../sim/cli/run/verdict.ts";

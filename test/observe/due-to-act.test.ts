@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A run is judged once the protocol has had its turn, and the checks that follow it do none of the system's work. */
 import { describe, expect, test, vi } from "vitest";
 import { defineProtocol, run, seconds, type Value } from "../../sim/index.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { models } from "../../sim/check/index.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import { expect, test } from "vitest";
 import { gapText } from "../../sim/explain/leader-gaps.ts";
 import type { LeaderGap } from "../../sim/metrics/leader-gap.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** Every kind of fact that a report can state is derived again from the trace, by other code. */
 import { expect, test } from "vitest";
 import { factKinds, type FactKind } from "../../sim/explain/facts/kinds.ts";

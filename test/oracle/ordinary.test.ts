@@ -1,4 +1,3 @@
-// @module-tag extended
 /** The results of ordinary scenarios claim nothing that their histories contradict. */
 import { expect, test } from "vitest";
 import { dated, slow } from "../cases.ts";

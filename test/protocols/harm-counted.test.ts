@@ -1,4 +1,3 @@
-// @module-tag extended
 /**
  * The converse of `broken.test.ts`. For each metric that a guide tells users to limit, a scenario causes that harm, and
  * the metric equals a count from the messages and the history, without the protocol's own events.

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** The counts of the messaging models equal recounts from the history and the messages, without the models' events. */
 import { describe, expect, it } from "vitest";
 import { sampled } from "../cases.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import { serialize } from "node:v8";

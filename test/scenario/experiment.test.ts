@@ -1,4 +1,3 @@
-// @module-tag extended
 import { describe, expect, it } from "vitest";
 import { cellsOf } from "../../sim/campaign/sweep/matrix.ts";
 import { parseScenario, protocolOf, protocolsOf, type ParseContext } from "../../sim/scenario/parse.ts";

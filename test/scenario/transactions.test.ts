@@ -1,4 +1,3 @@
-// @module-tag extended
 import { describe, expect, it, test } from "vitest";
 import { check, isolationLevels, readHistory } from "../../sim/check/index.ts";
 import { formatHistory, type HistoryEvent } from "../../sim/check/history.ts";

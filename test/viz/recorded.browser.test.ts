@@ -1,5 +1,4 @@
 // @module-tag browser
-// @module-tag extended
 /** An async node with alerts, exported as a page: the page holds the trace, and shows the grades below the timeline. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import { describe, expect, it } from "vitest";
 import { lwwRegister } from "../../protocols/lww-register/index.ts";
 import { raft } from "../../protocols/raft/index.ts";

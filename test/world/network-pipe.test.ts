@@ -1,4 +1,3 @@
-// @module-tag extended
 /** Bandwidth and queues: what a message waits for its link. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A hunt gives a protocol the time that it needs, and checks its guarantees in most runs. */
 import { expect, test, vi } from "vitest";
 import { protocols } from "../../../protocols/index.ts";

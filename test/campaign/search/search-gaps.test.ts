@@ -1,4 +1,3 @@
-// @module-tag extended
 /** Commands before a lasting outage, real ratios in `scenarios()`, affordable ratios, and a budget for walks. */
 import * as fc from "fast-check";
 import { beforeEach, expect, test, vi } from "vitest";

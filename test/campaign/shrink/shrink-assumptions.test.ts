@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A shrunk file is a true counterexample: it keeps what the protocol assumes, and the correct form passes it. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import { expect, it } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { scenarioFrom } from "../../../sim/campaign/shrink/candidate.ts";

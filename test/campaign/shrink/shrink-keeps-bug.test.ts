@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A shrunk scenario must stop failing once the bug is fixed. The shrinker sees only the broken protocol, as with a user's. */
 import { expect, test } from "vitest";
 import { runJob } from "../../../sim/campaign/jobs/run-job.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** Capacity and utilisation against queueing theory. */
 import { expect, test } from "vitest";
 import { shardsFor } from "../../../sim/campaign/capacity/shards.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import { describe, expect, test } from "vitest";
 import { studentQuantile } from "../../../sim/campaign/statistics/bootstrap.ts";
 import { meanConfidence } from "../../../sim/campaign/statistics/mean.ts";

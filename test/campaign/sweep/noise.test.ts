@@ -1,4 +1,3 @@
-// @module-tag extended
 /** The marks of noise: they rarely call equal designs different, and their advice on seeds is about right. */
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A sweep's figure over time: its bins are slices, and it is drawn for any sweep whose runs have a fault. */
 import { parseXml } from "@rgrove/parse-xml";
 import { expect, test } from "vitest";

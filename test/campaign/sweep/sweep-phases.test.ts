@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A crash loses what was not flushed: on average half a period's work, and with a fixed `at` anything up to a whole. */
 import { expect, test } from "vitest";
 import { slow } from "../../cases.ts";

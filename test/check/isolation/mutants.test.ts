@@ -1,4 +1,3 @@
-// @module-tag extended
 import { afterAll, expect, test } from "vitest";
 import { Copies } from "../mutated.ts";
 import { judgeMutants } from "./mutants.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import { describe, expect, test } from "vitest";
 import { check, verifyTransactions } from "../../../sim/check/index.ts";
 import { judgeIsolation } from "../../../sim/check/isolation/judge.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import fc from "fast-check";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { Graph, RW, SESSION, TIME, WR, WW } from "../../../sim/check/transactions/graph.ts";

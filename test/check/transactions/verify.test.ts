@@ -1,4 +1,3 @@
-// @module-tag extended
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { check, type HistoryEvent, isolationLevels, type Reason, type Verdict, verifyTransactions } from "../../../sim/check/index.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A post-mortem blames only what a rerun has shown to matter. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

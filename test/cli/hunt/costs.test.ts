@@ -1,4 +1,3 @@
-// @module-tag extended
 /** `hunt --verbose` says where the time goes. */
 import { expect, test } from "vitest";
 import { splitbrain } from "../cli.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A hunt of an experiment takes the cell that `run` takes. */
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A hunt tries a protocol out before its first run, so a loop that needs no fault is met there first. */
 import { expect, test } from "vitest";
 import { folderWith, huntJson } from "../hunting.ts";

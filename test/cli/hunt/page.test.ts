@@ -1,4 +1,3 @@
-// @module-tag extended
 /** The page of a hunt of services, and the workflow that uploads it. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import { expect, test } from "vitest";
 import { splitbrain } from "../cli.ts";
 import { folderWith, moduleWith, withModule } from "../hunting.ts";

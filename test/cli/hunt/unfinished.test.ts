@@ -1,4 +1,3 @@
-// @module-tag extended
 import { expect, it } from "vitest";
 import { splitbrain } from "../cli.ts";
 import { folderWith, huntJson } from "../hunting.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** Version 2 through the commands: sweeps, hunts, shrinking, `keep` and links. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** Results that are used away from the files and folders that they came from. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

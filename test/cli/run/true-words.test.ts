@@ -1,4 +1,3 @@
-// @module-tag extended
 /** The words that join a report's figures are true of the run. Each answer follows from the scenario. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

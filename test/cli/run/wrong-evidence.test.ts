@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A check does not hold, or fail, on evidence that does not show it. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A sweep of several users' designs: their modules, their common window, and the Markdown that reports them. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

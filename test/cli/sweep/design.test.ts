@@ -1,5 +1,4 @@
 // @module-tag browser
-// @module-tag extended
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";

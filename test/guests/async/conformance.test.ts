@@ -1,4 +1,3 @@
-// @module-tag extended
 import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** Each shared feature, on every consensus protocol that has it. */
 import { describe, expect, it } from "vitest";
 import { epaxosWith, hotStuffWith, multiPaxosWith, raftWith, run, viewstampedWith } from "../../../sim/library.ts";

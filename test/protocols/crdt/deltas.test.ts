@@ -1,4 +1,3 @@
-// @module-tag extended
 import { expect, test } from "vitest";
 import { types } from "../../../protocols/crdt/index.ts";
 import { dated, sampled } from "../../cases.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import { expect, it } from "vitest";
 import { run, type ScenarioObject } from "../../../sim/library.ts";
 

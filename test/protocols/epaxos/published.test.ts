@@ -1,4 +1,3 @@
-// @module-tag extended
 import { describe, expect, it } from "vitest";
 import { ms } from "../../../sim/protocol.ts";
 import { bundled, load, runFile } from "../running.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /**
  * With `commit: transaction`, a record's work is done exactly if a `read_committed` reader of the results sees its output.
  * The reader here follows the brokers' logs and their markers, and none of the events that the metrics count.

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** Where the presets' readers find settings, and what they report about the rest. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";

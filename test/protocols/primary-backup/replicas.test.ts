@@ -1,4 +1,3 @@
-// @module-tag extended
 /** Read replicas against the closed forms for exponential apply lag. */
 import { describe, expect, it } from "vitest";
 import { answered, completed, counted, expectQuoted, latencyOf, mean, percentile, staleShare } from "../answers.ts";

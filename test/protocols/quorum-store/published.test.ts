@@ -1,4 +1,3 @@
-// @module-tag extended
 /** Few runs of the experiments beside their published figures; `splitbrain sweep` has the whole of them. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";

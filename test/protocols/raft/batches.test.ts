@@ -1,4 +1,3 @@
-// @module-tag extended
 import { expect, test } from "vitest";
 import type { RunResult } from "../../../sim/result/result.ts";
 import { run } from "../../runs.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** Snapshots, membership changes, reads and flow control, in whole runs. */
 import { describe, expect, it } from "vitest";
 import { Log, protocols, raftWith, run, SortedMap } from "../../../sim/library.ts";

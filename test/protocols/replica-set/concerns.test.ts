@@ -1,4 +1,3 @@
-// @module-tag extended
 /** The table in "Causal Consistency and Read and Write Concerns" of MongoDB's manual. */
 import { describe, expect, it } from "vitest";
 import { bundledScenarios } from "../../../sim/scenario/bundled.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** Commit wait and uncertainty intervals, within their bounds and beyond them. */
 import { expect, it } from "vitest";
 import { bundledScenarios } from "../../../sim/scenario/bundled.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import { expect, it } from "vitest";
 import { slow } from "../../cases.ts";
 import { bundled, runFile } from "../running.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A hunt uses prefetch, batches and refusals only on request, so these hunts request them. */
 import { expect, test } from "vitest";
 import { dated, sampled, slow } from "../../cases.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** The work queue behaves as the Amazon SQS Developer Guide and OpenTelemetry's messaging conventions describe. */
 import { describe, expect, it } from "vitest";
 import { ms, seconds } from "../../../sim/protocol.ts";

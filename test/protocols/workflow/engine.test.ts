@@ -1,4 +1,3 @@
-// @module-tag extended
 /** The engine against the rules in Temporal's documentation. test/outside/temporal.test.ts compares it with a real server. */
 import { describe, expect, it } from "vitest";
 import { parse } from "../wire.ts";

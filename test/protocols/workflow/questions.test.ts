@@ -1,4 +1,3 @@
-// @module-tag extended
 /** Each question's figures, with other numbers than its scenario's, against counts from the messages and the histories. */
 import { expect, it } from "vitest";
 import type { Entry } from "../../../protocols/workflow/history.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** Clients succeed as long as the server is up, so a broken workflow has to show elsewhere. */
 import { describe, expect, it } from "vitest";
 import { run } from "../../runs.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import { expect, test } from "vitest";
 import type { TraceEvent } from "../../../sim/trace/event.ts";
 import { apart, during, scripted, simulate, step, wipe, writes } from "./scripted.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** The examples that error messages give can be pasted into a scenario. */
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** What a run says about a script's steps and its options, and what the loader says about commands and sweeps. */
 import { expect, test } from "vitest";
 import { run } from "../../../sim/index.ts";

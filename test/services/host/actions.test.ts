@@ -1,4 +1,3 @@
-// @module-tag extended
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A store's hunt sends dense bursts around a fault, and so meets a bug that lasts for milliseconds. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

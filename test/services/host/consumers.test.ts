@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A consumer's bugs are named, and the same faults pass once the bug is fixed. */
 import { expect, test } from "vitest";
 import { storyLines } from "../../../sim/explain/data/report.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A broken test, or a broken system under a test, must not pass. */
 import { readdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A correct store raises no false alarm, and a client's diagnostics hide no bug. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** What contradicts a pass, what is no cause, and what a crash keeps. */
 import fc from "fast-check";
 import { expect, test } from "vitest";

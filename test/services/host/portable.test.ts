@@ -1,4 +1,3 @@
-// @module-tag extended
 /** Journals, failure files and caches outside the place in which they were written. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

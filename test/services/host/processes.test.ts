@@ -1,4 +1,3 @@
-// @module-tag extended
 import fs from "node:fs";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { hadOnlyFixedFaults } from "../../../sim/campaign/fixed-faults.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A cluster whose instances listen again only long after a restart, or never, while the others serve. */
 import { expect, test } from "vitest";
 import { folders } from "../../guests/async/support.ts";

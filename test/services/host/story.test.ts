@@ -1,4 +1,3 @@
-// @module-tag extended
 /** The cause of a failed test, on services whose bugs are on known lines. */
 import { expect, test } from "vitest";
 import { parse as parseYaml } from "yaml";

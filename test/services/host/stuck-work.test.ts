@@ -1,4 +1,3 @@
-// @module-tag extended
 /** A queue over HTTP whose jobs get stuck in several ways. The scenario's fault is the known cause. */
 import { expect, test } from "vitest";
 import { attempter, shrink } from "../../../sim/campaign/shrink/shrink.ts";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import { expect, test } from "vitest";
 import { folders } from "../../guests/async/support.ts";
 import { project } from "./support.ts";

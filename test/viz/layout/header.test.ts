@@ -1,4 +1,3 @@
-// @module-tag extended
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parse } from "yaml";

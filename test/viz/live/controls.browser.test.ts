@@ -1,5 +1,4 @@
 // @module-tag browser
-// @module-tag extended
 import { beforeAll, expect } from "vitest";
 import { barriersOn } from "../layout/access.ts";
 import { browserTest, serveViewer, slowBrowserTest } from "../browser.ts";

@@ -1,5 +1,4 @@
 // @module-tag browser
-// @module-tag extended
 import type { Page } from "playwright-core";
 import { beforeAll, expect } from "vitest";
 import { protocols } from "../../../protocols/index.ts";

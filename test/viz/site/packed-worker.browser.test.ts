@@ -1,5 +1,4 @@
 // @module-tag browser
-// @module-tag extended
 /** The package has the viewer's worker once, compressed. */
 import { cpSync, truncateSync } from "node:fs";
 import { join } from "node:path";

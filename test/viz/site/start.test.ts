@@ -1,4 +1,3 @@
-// @module-tag extended
 /** The pictures on the first page are drawn from what comes of the bundled scenarios, which viz/start/glimpses.json keeps. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,3 @@
-// @module-tag extended
 import { expect, test } from "vitest";
 import { bundledScenarios } from "../../../sim/scenario/bundled.ts";
 import { changedScenario } from "../../../viz/worker/changed.ts";

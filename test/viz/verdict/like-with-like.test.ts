@@ -1,4 +1,3 @@
-// @module-tag extended
 /** What if compares two runs of one workload and length, and describes an added fault by its harm. */
 import { expect, test } from "vitest";
 import { parse } from "yaml";

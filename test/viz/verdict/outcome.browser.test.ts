@@ -1,5 +1,4 @@
 // @module-tag browser
-// @module-tag extended
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { withAnswer } from "../../../sim/scenario/outcome/question.ts";

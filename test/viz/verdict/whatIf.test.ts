@@ -1,4 +1,3 @@
-// @module-tag extended
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { protocols } from "../../../protocols/index.ts";
