@@ -15,10 +15,8 @@ const KNOWN: { readonly [cell: string]: readonly string[] } = {
 
 const cells = Object.keys(recorded);
 
-// A preset's bug often shows in only one cell, so run the nightly's after a change to a preset.
-const crashes = cells.filter((cell) => /^\w+ crash$/.test(cell));
-
-test.each(isNightly ? cells : crashes)("%s agrees with its recording", (cell) => {
+// CI takes every cell, because a preset's bug often shows in only one.
+test.each(cells)("%s agrees with its recording", (cell) => {
   const real = typical(Object.values(recorded[cell]!));
   const runs = [1, 2].map((seed) => measure(cell, "model", seed));
   // The median of three runs lies between any two, so it agrees if both of those do.

@@ -39,7 +39,7 @@ const tools: { readonly [name: string]: readonly string[] } = { "hashicorp-raft"
 
 for (const [name, { server, jars, conda, build, steps }] of Object.entries(clusterExamples))
   for (const [at, step] of steps.entries()) {
-    const options = at === 0 && name === "etcd" ? {} : slow;
+    const options = at === 0 && ["etcd", "redis-sentinel"].includes(name) ? {} : slow;
     const body = async (): Promise<void> => {
       const cwd = project();
       expect((await splitbrain(["new", "example", name], { cwd })).stdout).toContain(step.text);

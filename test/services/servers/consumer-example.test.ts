@@ -38,7 +38,7 @@ serverTest(
     expect(broken.stdout).toContain("Duplicate work");
     expect(await call("run", ...flags, ...withEnv("FIXED"))).toMatchObject({ code: 0 });
   },
-  { ...slow, skip },
+  { skip, timeout: 300_000 },
 );
 
 serverTest(
