@@ -76,7 +76,7 @@ test("a failure that is not fixed is reported again, and keeps its original", as
 const limitedTo = (most: number) =>
   storeWith(true, { invariants: [defineInvariant<State>("few writes", ({ writes }) => writes <= most)] });
 
-test("a fix for only the shrunk run fails in the original, which is shrunk anew", slow, async () => {
+test("a fix for only the shrunk run fails in the original, which is shrunk again", slow, async () => {
   const { attempt } = await failedOnce(limitedTo(0));
   const { message } = await attempt(limitedTo(1));
   expect(message).toMatch(new RegExp(`${STILL_FAILS}.* shrunk to 0 faults and 2 operations`));

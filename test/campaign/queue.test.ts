@@ -111,7 +111,7 @@ describe("a campaign's queue", () => {
     expect(await executor.run({ index: 0, seed: 1 })).toBeUndefined();
   });
 
-  slowRedisTest("puts its jobs in again where redis was started anew and knows nothing of them", async (redis) => {
+  slowRedisTest("puts its jobs in again after a restart of Redis has lost them", async (redis) => {
     const { executor, said, id } = await open(redis);
     const running = Promise.all([0, 1, 2].map((index) => executor.run({ index, seed: index + 1 })));
     await expect.poll(() => openQueue(redis.client(), id).getWaitingCount()).toBe(3);
@@ -130,7 +130,7 @@ describe("a campaign's queue", () => {
     await ending;
   });
 
-  slowRedisTest("does not wait for ever for a redis that has fallen silent", async (redis) => {
+  slowRedisTest("does not wait forever for a Redis that stops responding", async (redis) => {
     const { executor } = await open(redis, { patienceMs: 4_000 });
     const running = executor.run({ index: 0, seed: 1 });
     const ending = expect(running).rejects.toThrow(`the Redis server at ${redis.url} has been unreachable for 4s`);

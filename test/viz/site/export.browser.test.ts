@@ -62,7 +62,7 @@ browserTest("an exported page runs by itself, with Node's digest, at the moment 
   await page.waitForFunction((wanted) => document.querySelector(".digest")?.textContent === wanted, digest);
 });
 
-slowBrowserTest("a protocol of one's own travels in the page", async (page) => {
+slowBrowserTest("the page includes the user's protocol", async (page) => {
   const cwd = emptyFolder();
   expect((await splitbrain(["new", "protocol", "mine"], { cwd })).code).toBe(0);
   const { file, digest } = await exported(cwd, "mine.yaml");
