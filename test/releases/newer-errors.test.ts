@@ -10,7 +10,6 @@ import { Reader } from "../../sim/scenario/reading/reader.ts";
 import { readers } from "../../sim/scenario/reading/readers.ts";
 import { fromLink, stamped, toLink } from "../../sim/scenario/versions/release.ts";
 import { VERSION } from "../../sim/version.ts";
-import { slow } from "../cases.ts";
 import { emptyFolder, splitbrain } from "../cli/cli.ts";
 
 const JOIN = `protocol: multi-paxos
@@ -79,7 +78,7 @@ test("the scenarios that `run` and `keep` write record their release", async () 
   expect(names.map((name) => releaseOfFile(cwd, "out", name))).toEqual([VERSION, VERSION, VERSION]);
 });
 
-test("a failure that needs its earlier release still fails after `shrink` and `keep`", slow, async () => {
+test("a failure that needs its earlier release still fails after `shrink` and `keep`", async () => {
   const cwd = emptyFolder();
   writeFileSync(join(cwd, "old.faults.yaml"), JOIN);
   await splitbrain(["shrink", "old.faults.yaml", "--workers", "1", "--out", "out"], { cwd });

@@ -5,7 +5,6 @@ import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { protocols } from "../../protocols/index.ts";
-import { slow } from "../cases.ts";
 import { run } from "../runs.ts";
 import { load } from "../../sim/scenario/load.ts";
 import { stamped } from "../../sim/scenario/versions/release.ts";
@@ -72,7 +71,7 @@ test.each([
   "0.14-mongodb.failure.yaml",
   "0.14-patroni.failure.yaml",
   "0.14-redis-sentinel.failure.yaml",
-])("%s still fails, or says that TCP was corrected", slow, (name) => {
+])("%s still fails, or says that TCP was corrected", (name) => {
   const { verdict, remarks = [] } = resultOf(read(name));
   expect(remarks.some(({ kind }) => kind === "network.corrected")).toBe(verdict !== "fail");
   expect(kindsIn(stamped(read(name)))).not.toContain("network.corrected");
@@ -93,7 +92,7 @@ test("an old link keeps a network that is an alias", async () => {
   expect(network).toMatchObject({ transport: "datagram", latency: { value: 80e6 } });
 });
 
-test("a new failure names its release", slow, async () => {
+test("a new failure names its release", async () => {
   const cwd = emptyFolder();
   await splitbrain(["shrink", pathOf("0.14-mongodb.failure.yaml"), "--time", "1s", "--out", "out"], { cwd });
   const name = readdirSync(join(cwd, "out")).find((one) => one.endsWith(".failure.yaml"))!;

@@ -65,7 +65,7 @@ test("--resume decides by the digest, not the version, and its refusal names a c
   expect(result.warnings?.[0]).toMatch(/Splitbrain 0\.1\.0 recorded.*seed 1 had the digest 0123456789abcdef/);
 });
 
-test("another release's journal is matched by the user's input, whatever it derived from that", slow, async () => {
+test("another release's journal is matched by the user's input, whatever it derived from that", async () => {
   const scenario = "protocol: lww-register\nduration: 12s\nworkload: { rate: 2/s }\nfaults: [{ random: {} }]\n";
   const cwd = folderWith({ "quick.yaml": scenario });
   const resume = (...more: string[]) =>
@@ -88,23 +88,19 @@ test("another release's journal is matched by the user's input, whatever it deri
   }
 });
 
-test(
-  "merge repeats the report of a whole hunt, and still prints it when the protocol's module is gone",
-  slow,
-  async () => {
-    const cwd = folderWith(sometimes);
-    const hunted = await huntJson(["mine.yaml", "--runs", "16", "--workers", "1"], cwd);
-    const [, again] = await merge(".splitbrain", cwd);
-    expect(withoutTime(again)).toEqual(withoutTime(hunted.result));
-    expect(existsSync(join(cwd, again.failures[0]!.trace))).toBe(true);
+test("merge repeats the report of a whole hunt, and still prints it when the protocol's module is gone", async () => {
+  const cwd = folderWith(sometimes);
+  const hunted = await huntJson(["mine.yaml", "--runs", "16", "--workers", "1"], cwd);
+  const [, again] = await merge(".splitbrain", cwd);
+  expect(withoutTime(again)).toEqual(withoutTime(hunted.result));
+  expect(existsSync(join(cwd, again.failures[0]!.trace))).toBe(true);
 
-    rmSync(join(cwd, "mine.js"));
-    const [code, recorded] = await merge(".splitbrain", cwd);
-    expect([code, recorded.runs]).toEqual([1, hunted.result.runs]);
-    expect(recorded.failures).toMatchObject([{ seed: hunted.result.failures[0]!.seed, recordedOnly: true }]);
-    expect(recorded.warnings?.[0]).toContain("there is no protocol module `./mine.js`");
-  },
-);
+  rmSync(join(cwd, "mine.js"));
+  const [code, recorded] = await merge(".splitbrain", cwd);
+  expect([code, recorded.runs]).toEqual([1, hunted.result.runs]);
+  expect(recorded.failures).toMatchObject([{ seed: hunted.result.failures[0]!.seed, recordedOnly: true }]);
+  expect(recorded.warnings?.[0]).toContain("there is no protocol module `./mine.js`");
+});
 
 test("an unfinished journal is not a pass", async () => {
   const cwd = folderWith({ [JOURNAL]: `${guided.split("\n").slice(0, 3).join("\n")}\n` });
