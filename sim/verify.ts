@@ -59,8 +59,7 @@ export async function verify(scenario: string | URL, options: VerifyOptions = {}
   if (options.longFaults === false) settings.push("--no-long-faults");
   const hunt = await runCli<HuntResult>(["hunt", file, ...settings, ...flags({ runs, time, workers, out })], signal);
   const [failure] = hunt.failures;
-  // A user's protocol is given by its path.
-  if (failure === undefined) return huntPassed(hunt, !/[./]/.test(hunt.protocol));
+  if (failure === undefined) return huntPassed(hunt);
 
   // `original` is set if the shrunk run fails with another message than the run that was found.
   const { original } = failure;

@@ -27,3 +27,7 @@ export function getOrAdd<Key, Value>(map: Entries<Key, Value>, key: NoInfer<Key>
   map.set(key, made);
   return made;
 }
+
+/** In the order of the keys' code units, which is the same in every locale. */
+export const sortedEntries = <Value>(map: ReadonlyMap<string, Value>): [string, Value][] =>
+  [...map].sort(([a], [b]) => (a < b ? -1 : 1));

@@ -104,7 +104,13 @@ it("a field that no run had makes a hunt and a sweep unknown", slow, async () =>
   expect(await json("hunt", "sub/s.yaml", "--runs=2")).toMatchObject({
     verdict: "unknown",
     outcomes: { pass: 2 },
-    invariantGaps: [expect.stringMatching(/“mine” reads `commitIdx`.*did you mean `commitIndex`/)],
+    ledger: expect.arrayContaining([
+      expect.objectContaining({
+        dimension: "invariants",
+        name: "mine",
+        reason: expect.stringMatching(/“mine” reads `commitIdx`.*did you mean `commitIndex`/),
+      }),
+    ]),
   });
   expect((await json("sweep", "sub/s.yaml", "--runs=1")).verdict).toBe("unknown");
 });

@@ -48,7 +48,8 @@ test("a true property passes plainly, a doubtful one warns, and one that tests n
   expect((await check((node) => node.log.every((entry: any) => entry?.trem !== 0))).warnings).toEqual([
     expect.stringContaining("trem"),
   ]);
-  expect(vi.mocked(console.warn).mock.calls.filter(([text]) => !text.includes("Not tested in"))).toHaveLength(1);
+  const isGap = (text: string): boolean => /Skipped: |Not tested in /.test(text);
+  expect(vi.mocked(console.warn).mock.calls.filter(([text]) => !isGap(text))).toHaveLength(1);
   await expect(check((node) => !node.commitIdx)).rejects.toThrow("`commitIdx`, which was always undefined");
 });
 

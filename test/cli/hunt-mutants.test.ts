@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { itemsIn } from "../../sim/campaign/ledger/ledger.ts";
 import type { HuntResult } from "../../sim/app/hunt/result.ts";
 import type { MutantsResult } from "../../sim/cli/hunt/mutants-result.ts";
 import { splitbrain } from "./cli.ts";
@@ -145,9 +146,9 @@ describe("hunt --audit", () => {
   it("after a campaign without a failure says which mutants the same runs catch, and which of its rules nobody called", async () => {
     const cwd = folderWith(files);
     const { code, stdout } = await splitbrain(["hunt", "mine.yaml", "--runs", "2", "--audit", "--json"], { cwd });
-    const { audit, rulesNeverReached, runs, verdict } = JSON.parse(stdout) as HuntResult;
+    const { audit, ledger, runs, verdict } = JSON.parse(stdout) as HuntResult;
     expect([code, verdict, runs]).toEqual([0, "pass", 2]);
-    expect(rulesNeverReached).toEqual(["rule cache", "rule repair", "request cas"]);
+    expect(itemsIn(ledger, "code paths")).toEqual(["rule cache", "rule repair", "request cas"]);
     expect(audit?.map(({ name, caught, runs: tried }) => [name.slice("./mine.js/".length), caught, tried])).toEqual([["amnesia", true, 1], ["backwards", true, 1], ["bad-repair", false, 2], ["empty-cache", null, 0]]);
   });
 

@@ -6,6 +6,7 @@ import { formatJunit } from "../../sim/cli/hunt/junit.ts";
 import { huntSettings } from "../../sim/cli/hunt/options.ts";
 import { withPipedProgress } from "../../sim/cli/hunt/piped-progress.ts";
 import { formatHunt, summaryLine } from "../../sim/cli/hunt/report.ts";
+import { untested as untestedIn, type Dimension, type LedgerEntry } from "../../sim/campaign/ledger/ledger.ts";
 import { entriesOfRuns } from "../../sim/app/hunt/ledger.ts";
 import type { HuntFailure, HuntResult } from "../../sim/app/hunt/result.ts";
 import { paintFor, type Terminal } from "../../sim/cli/output/terminal.ts";
@@ -23,11 +24,18 @@ const concluded = (result: HuntResult): HuntResult => {
   return { ...result, ledger: entriesOfRuns({ protocol: result.protocol, plan: {} }, report, false) };
 };
 
+const skipped = (dimension: Dimension, ...items: string[]): LedgerEntry =>
+  ({ ...untestedIn(dimension, "", items)[0]!, name: "", status: "skipped", runs: 1000 });
+
 const clean: HuntResult = {
-  ledger: [],
+  ledger: [
+    { dimension: "limits", name: "availability", status: "skipped", runs: 1000,
+      reason: "limits on metrics apply only to the scenario's own faults" },
+    skipped("code paths", "rule afterPreVotes"),
+  ],
   version: 1, scenario: "A <test> & more", protocol: "raft", verdict: "pass", ended: "runs", firstSeed: 1, runs: 1000, events: 184_023, virtualTime: "20000s", virtualTimeNs: 20_000e9,
   outcomes: { pass: 1000, fail: 0, unknown: 0, endless: 0, died: 0, error: 0 }, failures: [], withoutVerdict: [], faults: { crash: { runs: 300, times: 412 } },
-  moments: { "election.won": 1000, "leader.stepped-down": 17 }, momentsNeverSeen: ["term.lost"], reached: {}, neverReached: [], rulesNeverReached: ["rule afterPreVotes"], phases: { "crash @ start": 12, "crash @ election.won": 290 }, leftOut: ["availability"],
+  moments: { "election.won": 1000, "leader.stepped-down": 17 }, momentsNeverSeen: ["term.lost"], reached: {}, phases: { "crash @ start": 12, "crash @ election.won": 290 },
   wallTimeMs: 12_340, files: { journal: ".splitbrain/a-seed1.hunt.jsonl" },
 };
 
@@ -117,12 +125,12 @@ describe("a hunt's report", () => {
 
 describe("the report of a hunt that passed", () => {
   const names = (prefix: string, count: number): string[] => Array.from({ length: count }, (_, at) => `${prefix}${at + 1}`);
-  const untested = (["options", "operations", "workload", "faults", "guarantees"] as const).map((dimension) => ({ dimension, detail: "", items: names(dimension, 30) }));
+  const ledger = (["options", "operations", "workload", "faults", "guarantees"] as const).map((dimension) => skipped(dimension, ...names(dimension, 30)));
   const passed: HuntResult = { ...clean, expected: ["invariants", "progress"], checked: { invariants: 1000, progress: 480 }, operations: { invoked: 5_000, answered: 4_900 } };
   const words = (result: HuntResult): string => formatHunt(result, style).replace(/\s+/g, " ");
 
   it("says what was checked and what was not tested, without internal names", () => {
-    const text = words({ ...passed, sometimesNeverReached: ["two leaders"], untested: [{ dimension: "faults", detail: "", items: ["partitions", "clock skew"] }] });
+    const text = words({ ...passed, ledger: [...passed.ledger, skipped("conditions", "two leaders"), skipped("faults", "partitions", "clock skew")] });
     expect(text).toContain("Simulated 5,000 operations (98% got a response) and 412 faults in 12.3 s. Checked: invariants, progress (skipped in 520 runs).");
     expect(text).toContain("Not tested: skipped check (availability); unreached condition (two leaders); faults (partitions, clock skew); 1 code path that never ran.");
     expect(text).not.toMatch(/afterPreVotes|election\.won|term\.lost/);
@@ -133,13 +141,13 @@ describe("the report of a hunt that passed", () => {
   });
 
   it("has at most ten lines, and counts what it has no room to name", () => {
-    expect(formatHunt({ ...passed, untested }, style).split("\n").length).toBeLessThanOrEqual(10);
-    const [, named = "", more] = /faults \((.*?) and (\d+) more\)/.exec(words({ ...passed, untested })) ?? [];
+    expect(formatHunt({ ...passed, ledger }, style).split("\n").length).toBeLessThanOrEqual(10);
+    const [, named = "", more] = /faults \((.*?) and (\d+) more\)/.exec(words({ ...passed, ledger })) ?? [];
     expect(named.split(", ").length + Number(more)).toBe(30);
   });
 
   it("keeps its warnings, and says that a mutant never triggered", () => {
-    expect(words({ ...passed, untested, remarks: [remark("scenario.input", "nothing reads `x`")] })).toContain("warning: nothing reads `x`");
+    expect(words({ ...passed, ledger, remarks: [remark("scenario.input", "nothing reads `x`")] })).toContain("warning: nothing reads `x`");
     expect(words({ ...passed, mutant: "wrong", acted: { runs: 0, times: 0 } })).toContain("The mutant wrong never triggered.");
   });
 });
@@ -153,7 +161,7 @@ describe("a hunt's report in a terminal", () => {
 
   it("says what it counts if the list of partly checked expectations is cut", () => {
     const items = ["a", "b"].map((name) => `skipped ${name} in ${"many ".repeat(25)}runs`);
-    const result: HuntResult = { ...clean, untested: [{ dimension: "checks", items, detail: "" }] };
+    const result: HuntResult = { ...clean, ledger: items.map((item) => skipped("checks", item)) };
     expect(briefReport(result, "", "", { ...style, columns: 80 })).toMatch(/runs;\s+1\s+more\s+limitation\./);
   });
 

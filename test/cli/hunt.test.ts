@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
+import { entriesIn, itemsIn } from "../../sim/campaign/ledger/ledger.ts";
 import type { HuntResult } from "../../sim/app/hunt/result.ts";
 import { formatHunt } from "../../sim/cli/hunt/report.ts";
 import { paintFor } from "../../sim/cli/output/terminal.ts";
@@ -67,9 +68,10 @@ describe("splitbrain hunt", () => {
     const asking = `${withModule}expect: { latency.p99: "< 1us" }\n`;
     const cwd = folderWith({ "strict.yaml": strict, "asked.yaml": asking, "mine.js": moduleWith("") });
     const { code, result } = await huntJson(["strict.yaml", "--runs", "2"], cwd);
-    expect([code, result.leftOut]).toEqual([0, ["availability", "latency.p99"]]);
+    const leftOut = ({ ledger }: HuntResult) => entriesIn(ledger, "limits", "skipped").map(({ name }) => name);
+    expect([code, leftOut(result)]).toEqual([0, ["availability", "latency.p99"]]);
     const asked = await huntJson(["asked.yaml", "--runs", "2"], cwd);
-    expect([asked.code, asked.result.leftOut, asked.result.failures[0]?.name]).toEqual([1, [], "latency.p99"]);
+    expect([asked.code, leftOut(asked.result), asked.result.failures[0]?.name]).toEqual([1, [], "latency.p99"]);
   });
 
   it("asks for what the protocol promises where the scenario expects nothing, and says what it asked for", async () => {
@@ -208,7 +210,8 @@ describe("a hunt's reporters", () => {
 
   it("json: as --json", slow, async () => {
     const { stdout } = await splitbrain(["hunt", "quick.yaml", "--runs", "2", "--reporter", "json"], { cwd: folderWith({ "quick.yaml": quick }) });
-    expect(JSON.parse(stdout)).toMatchObject({ version: 1, scenario: "Quick", protocol: "raft", verdict: "pass", runs: 2, failures: [], neverReached: expect.arrayContaining(["prevote.denied"]) });
+    expect(JSON.parse(stdout)).toMatchObject({ version: 1, scenario: "Quick", protocol: "raft", verdict: "pass", runs: 2, failures: [] });
+    expect(itemsIn(JSON.parse(stdout).ledger, "rare conditions")).toContain("prevote.denied");
   });
 });
 

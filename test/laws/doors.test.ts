@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { whyUntested } from "../../sim/app/hunt/diagnostics.ts";
+import { partlyCheckedTexts, untestedClauses } from "../../sim/campaign/ledger/words.ts";
 import { assertProperty, verify } from "../../sim/index.ts";
 import { isNightly, slow } from "../cases.ts";
 import { folderWith, huntJson } from "../cli/hunting.ts";
@@ -42,6 +43,12 @@ async function throughAllDoors(name: string, protocol: any, cwd: string, mutant?
   expect(verified).toEqual(property);
   if (hunt.verdict !== "fail") {
     for (const { text } of hunt.remarks ?? []) expect(property.printed.join()).toContain(text);
+  }
+  if (hunt.verdict === "pass") {
+    const gaps = [...partlyCheckedTexts(hunt.ledger), ...untestedClauses(hunt.ledger)];
+    // Only the command line records which rules ran.
+    const unprinted = gaps.filter((gap) => !property.printed.join().includes(gap) && !gap.endsWith("that never ran"));
+    expect(unprinted).toEqual([]);
   }
   for (const { status, reason } of hunt.ledger) if (status === "unknown") expect(property.message).toContain(reason);
   return { hunt, property };

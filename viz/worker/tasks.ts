@@ -6,9 +6,8 @@
 import { protocols } from "../../protocols/index.ts";
 import type { CampaignPlan, Outcome } from "../../sim/campaign/jobs/job.ts";
 import { runJob } from "../../sim/campaign/jobs/run-job.ts";
-import { Tally } from "../../sim/campaign/hunt/tally.ts";
-import { entriesOfRuns } from "../../sim/app/hunt/ledger.ts";
-import { verdictOfLedger } from "../../sim/campaign/tally/ledger.ts";
+import { reportOf } from "../../sim/campaign/hunt/tally.ts";
+import { concludeRecorded } from "../../sim/app/hunt/conclusion.ts";
 import { whyUntested } from "../../sim/app/hunt/diagnostics.ts";
 import { askingFor, cameAgain, remainsIn, troubleOf } from "../../sim/campaign/hunt/trouble.ts";
 import { readThrough, turnsBefore } from "../../sim/explain/reading.ts";
@@ -131,12 +130,9 @@ function missingEvidenceOf(
   { scenario, outcomes, isStorm }: Extract<Task, { type: "ledger" }>,
   registry: typeof protocols,
 ): string[] {
-  const tally = new Tally();
-  for (const outcome of outcomes) tally.add(outcome, outcome);
-
   const hunt = { protocol: scenarioOf(scenario, registry).protocolName, plan: {}, isFaultFree: !isStorm };
-  const ledger = entriesOfRuns(hunt, tally.report(), false);
-  return verdictOfLedger(ledger) === "unknown" ? whyUntested({ ledger }) : [];
+  const { verdict, ledger } = concludeRecorded(hunt, { report: reportOf(outcomes), ended: "runs" });
+  return verdict === "unknown" ? whyUntested({ ledger }) : [];
 }
 
 /**

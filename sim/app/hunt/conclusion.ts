@@ -1,20 +1,20 @@
 /**
- * Concludes a hunt from the tally of its runs: its ledger, its verdict and its remarks. The command line and
- * `assertProperty` both end here, so neither decides a verdict. It uses none of Node's modules.
+ * Completes a hunt's ledger, and derives the verdict and the remarks from it. The command line, `assertProperty` and
+ * the browser all end here, so none of them decides a verdict. It uses none of Node's modules.
  */
 import { expectationName } from "../../campaign/audit/audit.ts";
-import { sizeRemarks } from "../../campaign/checks/report.ts";
 import type { HuntReport } from "../../campaign/hunt/tally.ts";
-import { verdictOfLedger } from "../../campaign/tally/ledger.ts";
+import { checkedIn, entriesIn, verdictOfLedger, type Ledger } from "../../campaign/ledger/ledger.ts";
+import { undecidedRuns } from "../../campaign/ledger/verdicts.ts";
+import { sizeRemarks } from "../../campaign/swarm/untested-bounds.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import { namesakeRemarks } from "../../observe/setup/namesake.ts";
 import { settingsRemarks } from "../../observe/setup/settings.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { ignoredActions } from "../../services/hunt/actions.ts";
 import type { HuntCampaign } from "./campaign.node.ts";
-import { choosesChecks, entriesOfRuns, ledgerFields, type RecordedHunt, nothingToCheck } from "./ledger.ts";
-import type { Entry } from "../../campaign/tally/entries.ts";
-import { skippedChecks, untestedEntries, type HuntInput } from "./omissions.ts";
+import { choosesChecks, entriesOfRuns, type RecordedHunt, nothingToCheck } from "./ledger.ts";
+import { omissionsOfRuns, omissionsOfScenario, type HuntInput } from "./omissions.ts";
 import { huntRemarkFields } from "./remarks.ts";
 
 export interface FinishedSearch extends Pick<HuntCampaign, "report" | "ended"> {
@@ -27,12 +27,13 @@ export type Conclusion = ReturnType<typeof concludeRecorded>;
 /** Whether the user's invariants are worth trying on damaged states. The caller adds that probe's remarks. */
 export function needsProbe({ report, ended }: FinishedSearch): boolean {
   const hasPassedRuns = report.failures.length === 0 && report.outcomes.pass > 0;
-  return hasPassedRuns && report.invariantGaps === undefined && ended !== "interrupted";
+  const hasIdleInvariant = entriesIn(report.ledger, "invariants", "unknown").length > 0;
+  return hasPassedRuns && !hasIdleInvariant && ended !== "interrupted";
 }
 
 /** For a journal, whose scenario is not loaded. Its ledger has only what follows from the runs' outcomes. */
 export function concludeRecorded(hunt: RecordedHunt, { report, ended, remarks = [] }: FinishedSearch) {
-  return conclusionOf(entriesOfRuns(hunt, report, ended === "incomplete"), report, remarks);
+  return conclusionOf(hunt, entriesOfRuns(hunt, report, ended === "incomplete"), report, remarks);
 }
 
 /** For a hunt whose scenario is loaded. Its ledger also has what the runs left out. */
@@ -43,19 +44,23 @@ export function conclude(input: HuntInput, searched: FinishedSearch): Conclusion
 
   const ledger = [
     ...entriesOfRuns(hunt, report, ended === "incomplete"),
-    ...skippedChecks(input, report),
-    ...untestedEntries(input, report, remarks),
+    ...omissionsOfScenario(input, report, remarks),
   ];
   const isEmptyPass = verdictOfLedger(ledger) === "pass" && !hasAnyCheck(hunt, scenario, report);
   if (isEmptyPass) ledger.push(nothingToCheck(report.runs));
 
-  return conclusionOf(ledger, report, [...remarks, ...oversizeRemarks(input, searched), ...inputRemarks(input)]);
+  return conclusionOf(hunt, ledger, report, [...remarks, ...oversizeRemarks(input, searched), ...inputRemarks(input)]);
 }
 
-/** Everything but the remarks is derived from the ledger. */
-function conclusionOf(ledger: readonly Entry[], report: HuntReport, remarks: readonly Remark[]) {
-  const verdict = verdictOfLedger(ledger);
-  return { verdict, runs: report.runs, ...ledgerFields(ledger), ...huntRemarkFields(report, verdict, remarks) };
+function conclusionOf(hunt: RecordedHunt, entries: Ledger, report: HuntReport, remarks: readonly Remark[]) {
+  const ledger: Ledger = [...entries, ...omissionsOfRuns(hunt, report, entries)];
+  return {
+    verdict: verdictOfLedger(ledger),
+    runs: report.runs,
+    ledger,
+    withoutVerdict: undecidedRuns(report),
+    ...huntRemarkFields(ledger, report, remarks),
+  };
 }
 
 function hasAnyCheck(hunt: RecordedHunt, { protocol, expect, deployment }: Scenario, report: HuntReport): boolean {
@@ -64,7 +69,7 @@ function hasAnyCheck(hunt: RecordedHunt, { protocol, expect, deployment }: Scena
 
   const hasInvariants = (protocol.invariants ?? []).length > 0;
   const declaresWork = protocol.work !== undefined || protocol.unfinished !== undefined;
-  const checks = choosesChecks(hunt) ? Object.keys(report.checked ?? {}) : expect.map(expectationName);
+  const checks = choosesChecks(hunt) ? Object.keys(checkedIn(report.ledger)) : expect.map(expectationName);
   return hasInvariants || declaresWork || checks.some((name) => name !== "invariants");
 }
 

@@ -1,20 +1,19 @@
 /**
- * Makes the entries of a hunt's ledger (`campaign/tally/ledger.ts`), and derives the result's fields from them. Each
- * rule about what a pass needs is here, once, for the command line, the library and the browser.
+ * Completes the ledger of a hunt's runs (`campaign/ledger/ledger.ts`) with the rules about what a pass needs. For
+ * example, if no fault affected any node, it adds an `unknown` entry for the dimension `faults`. Each rule is here
+ * once, for the command line, the library and the browser.
  */
-import { gapText, itemsOfGap } from "../../campaign/checks/report.ts";
+import { isLiveness } from "../../campaign/checks/generated.ts";
 import type { HuntReport } from "../../campaign/hunt/tally.ts";
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
-import type { Untested } from "../../campaign/swarm/untested.ts";
-import { effectOf } from "../../campaign/checks/gap-effects.ts";
-import { type CountedGap, isLesser, neverChecked } from "../../campaign/tally/gaps.ts";
-import { entriesOfVerdicts, unknownEntry, type Entry } from "../../campaign/tally/entries.ts";
-import { checkLabel, whyText, gapReasons, type GapReason } from "../../explain/remarks/checks.ts";
+import { isLesser, isListed, isNotable, neverChecked } from "../../campaign/ledger/gaps.ts";
+import { unknownEntry, type CountedGap, type LedgerEntry } from "../../campaign/ledger/ledger.ts";
+import { entriesOfVerdicts } from "../../campaign/ledger/verdicts.ts";
+import { whyText, gapReasons, type GapReason } from "../../explain/remarks/checks.ts";
 import { MIN_ATTEMPTS } from "../../observe/checks/rules/answers.ts";
 import { stateHint } from "../../scenario/outcome/invariant-gaps.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import { countOf } from "../../text/units.ts";
-import { isLiveness } from "../../campaign/checks/generated.ts";
 
 /** What a journal knows of its hunt, without loading the scenario or the protocol. */
 export interface RecordedHunt {
@@ -32,56 +31,76 @@ export const choosesChecks = ({ plan, protocol }: RecordedHunt): boolean =>
   plan.swarm !== undefined || protocol === SERVICES;
 
 /** The entries that follow from the runs' outcomes. */
-export function entriesOfRuns(hunt: RecordedHunt, report: HuntReport, isIncomplete: boolean): Entry[] {
-  const { runs, checked = {}, checkGaps = [] } = report;
-  const entries = entriesOfVerdicts(report, choosesChecks(hunt) ? MAX_UNKNOWN_SHARE : 0);
-  if (isIncomplete) entries.push(unknownEntry("shards", runs, "some runs are missing", "Run the missing shards."));
-  entries.push(...missingEvidence(hunt, report), ...undecidedLimits(hunt, report));
-  entries.push(...undecidedGuarantees(hunt, report));
-
-  for (const [name, count] of Object.entries(checked)) {
-    entries.push({ dimension: "checks", name, status: "checked", reason: "", runs: count });
-  }
-  for (const gap of checkGaps) {
-    const status = effectOf(gap) === "dropped" ? "skipped" : "relaxed";
-    const items = hunt.protocol === SERVICES ? undefined : itemsOfGap(gap, report);
-    const row: Untested | undefined = items && { dimension: "checks", detail: gapText(gap), items };
-    const extent = { runs: gap.runs, search: gap.additional };
-    entries.push({ dimension: "checks", name: checkLabel(gap), status, reason: whyText(gap), ...extent, gap, row });
-  }
-  return entries;
+export function entriesOfRuns(hunt: RecordedHunt, report: HuntReport, isIncomplete: boolean): LedgerEntry[] {
+  const missingShards = unknownEntry("shards", report.runs, "some runs are missing", "Run the missing shards.");
+  return [
+    ...entriesOfVerdicts(report, choosesChecks(hunt) ? MAX_UNKNOWN_SHARE : 0),
+    ...(isIncomplete ? [missingShards] : []),
+    ...missingResponses(hunt, report),
+    ...report.ledger.map((entry) => withItems(withRemedy(entry, hunt), hunt, report)),
+    ...missingFaults(hunt, report),
+    ...undecidedLimits(hunt, report),
+    ...undecidedGuarantees(hunt, report),
+  ];
 }
 
 const NO_PROOF = "so the runs do not show that";
 
-/** The reasons why the absence of failures would mean nothing. */
-function missingEvidence({ protocol, isFaultFree, plan }: RecordedHunt, report: HuntReport): Entry[] {
-  const { runs, checked, invariantGaps = [], operations, outages, unfinished, faults, outcomes } = report;
-  const isServices = protocol === SERVICES;
-  const entries: Entry[] = [];
+/** Says what to change if one of the runs' own entries makes the hunt unknown. */
+function withRemedy(entry: LedgerEntry, { protocol }: RecordedHunt): LedgerEntry {
+  if (entry.status !== "unknown") return entry;
+  if (entry.dimension === "invariants") return { ...entry, remedy: stateHint(protocol).trim() };
 
-  const hasNoResponse = operations !== undefined && operations.invoked > 0 && operations.answered === 0;
-  if (hasNoResponse) {
+  if (entry.dimension === "work") {
+    const reason = `every run left its work unfinished, ${NO_PROOF} the protocol works`;
+    return { ...entry, reason, remedy: `In the first: ${entry.reason}` };
+  }
+
+  const remedy =
+    "Check an invariant or a guarantee, or add `random: {}` to `faults` to enforce the scenario's limits on metrics.";
+  return { ...entry, remedy };
+}
+
+/** Marks the gaps that "Not tested" lists. For services, those are the checks that additional runs relaxed. */
+function withItems(entry: LedgerEntry, { protocol }: RecordedHunt, { covered }: HuntReport): LedgerEntry {
+  const { gap, name, search } = entry;
+  if (gap === undefined || !isListed(gap)) return entry;
+
+  if (protocol === SERVICES) return search === undefined ? entry : { ...entry, items: [name] };
+  return { ...entry, items: isNotable(gap, covered) ? [name] : [] };
+}
+
+const hasNoResponse = ({ operations }: HuntReport): boolean =>
+  operations !== undefined && operations.invoked > 0 && operations.answered === 0;
+
+/** A pass needs a response to each kind of operation that the clients tried often. */
+function missingResponses({ protocol }: RecordedHunt, report: HuntReport): LedgerEntry[] {
+  const { runs, neverCompleted = [] } = report;
+
+  if (hasNoResponse(report)) {
+    const isServices = protocol === SERVICES;
     const reason = isServices
       ? `no call of \`client\` succeeded, ${NO_PROOF} the services work`
       : `no operation got a response, ${NO_PROOF} the protocol works`;
     const tooShort = isServices
       ? ""
       : " If it waits before it serves, the runs may be too short: set a longer `duration`.";
-    entries.push(unknownEntry("responses", runs, reason, `Run it without faults to see why.${tooShort}`));
+    return [unknownEntry("responses", runs, reason, `Run it without faults to see why.${tooShort}`)];
   }
 
-  const unserved = report.neverCompleted?.find(([, attempts]) => attempts >= MIN_ATTEMPTS);
-  if (unserved !== undefined && !hasNoResponse) {
-    const [f, attempts] = unserved;
-    const reason = `no \`${f}\` completed, in ${countOf(attempts, "attempt")}, ${NO_PROOF} the protocol works`;
-    entries.push(unknownEntry("responses", runs, reason, "Run it without faults to see why, or try more runs."));
-  }
+  const unserved = neverCompleted.find(([, attempts]) => attempts >= MIN_ATTEMPTS);
+  if (unserved === undefined) return [];
 
-  if (unfinished !== undefined) {
-    const reason = `every run left its work unfinished, ${NO_PROOF} the protocol works`;
-    entries.push({ ...unknownEntry("work", runs, reason, `In the first: ${unfinished}`), unfinished });
-  }
+  const [f, attempts] = unserved;
+  const reason = `no \`${f}\` completed, in ${countOf(attempts, "attempt")}, ${NO_PROOF} the protocol works`;
+  return [unknownEntry("responses", runs, reason, "Run it without faults to see why, or try more runs.")];
+}
+
+/** A pass needs a fault that affected a node, and an outage if the scenario grades its alerts. */
+function missingFaults({ protocol, isFaultFree, plan }: RecordedHunt, report: HuntReport): LedgerEntry[] {
+  const { runs, outages, faults, outcomes } = report;
+  const isServices = protocol === SERVICES;
+  const entries: LedgerEntry[] = [];
 
   if (outages !== undefined && outages.caught + outages.missed + outages.unknown === 0) {
     const reason = "no run had an outage as long as monitoring.minOutage, so the alerts were not graded";
@@ -90,17 +109,9 @@ function missingEvidence({ protocol, isFaultFree, plan }: RecordedHunt, report: 
     entries.push(unknownEntry("outages", runs, reason, remedy));
   }
 
-  for (const gap of invariantGaps) entries.push(unknownEntry("invariants", runs, gap, stateHint(protocol).trim()));
-
-  if (outcomes.pass > 0 && checked !== undefined && Object.keys(checked).length === 0) {
-    const remedy =
-      "Check an invariant or a guarantee, or add `random: {}` to `faults` to enforce the scenario's limits on metrics.";
-    entries.push(unknownEntry("checks", runs, "the runs checked no expectation", remedy));
-  }
-
   const hadNoFault = outcomes.pass + outcomes.unknown > 0 && Object.keys(faults).every((kind) => kind === "heal");
   // Services that never answer have not started, and neither have the faults.
-  if (hadNoFault && !isFaultFree && !plan.continuesSchedule && !(isServices && hasNoResponse)) {
+  if (hadNoFault && !isFaultFree && !plan.continuesSchedule && !(isServices && hasNoResponse(report))) {
     const remedy = isServices
       ? "Faults start only after the services and the test's `setup`, and some runs have none, so try more runs."
       : "Check that `nodes` under `random` matches nodes of this protocol, or try more runs.";
@@ -109,7 +120,7 @@ function missingEvidence({ protocol, isFaultFree, plan }: RecordedHunt, report: 
   return entries;
 }
 
-export function nothingToCheck(runs: number): Entry {
+export function nothingToCheck(runs: number): LedgerEntry {
   const remedy = "Declare `promises` or `invariants` in the protocol, or check more in a scenario's `expect`.";
   return unknownEntry("checks", runs, "no invariant or guarantee was checked, so wrong replies would pass too", remedy);
 }
@@ -118,10 +129,10 @@ export function nothingToCheck(runs: number): Entry {
 const TURNED_OFF: readonly GapReason[] = ["options", "expect", "workload", "question", "version"];
 
 /** The safety guarantees that no run decided. Liveness needs an end of the run that a short hunt may lack. */
-function undecidedGuarantees({ plan }: RecordedHunt, report: HuntReport): Entry[] {
+function undecidedGuarantees({ plan }: RecordedHunt, report: HuntReport): LedgerEntry[] {
   const isTurnedOff = (gap: CountedGap): boolean =>
     isLesser(gap) || TURNED_OFF.includes(gap.reason) || (gap.reason === "withdrawn" && plan.swarm === undefined);
-  const undecided = neverChecked(report).filter(
+  const undecided = neverChecked(report.ledger).filter(
     (gap) => !gap.isInvariant && !isLiveness(gap.name) && !isTurnedOff(gap),
   );
 
@@ -135,7 +146,7 @@ function undecidedGuarantees({ plan }: RecordedHunt, report: HuntReport): Entry[
 }
 
 /** Runs under random faults skip most limits on metrics, so only the run of the scenario as written can decide them. */
-function undecidedLimits({ plan }: RecordedHunt, { asWritten }: HuntReport): Entry[] {
+function undecidedLimits({ plan }: RecordedHunt, { asWritten }: HuntReport): LedgerEntry[] {
   const remarks = asWritten?.remarks ?? [];
   const isUndecided = (name: string): boolean =>
     remarks.some(({ kind, subject }) => kind === "written.aborted" || (kind === "written.unknown" && subject === name));
@@ -143,27 +154,4 @@ function undecidedLimits({ plan }: RecordedHunt, { asWritten }: HuntReport): Ent
   const remedy = "`splitbrain run` says why. Change the scenario so that it tests the limit, or remove the limit.";
   const names = [...new Set(plan.written?.skipped)].filter(isUndecided);
   return names.map((name) => ({ ...unknownEntry("limits", 1, `no run decided the limit on ${name}`, remedy), name }));
-}
-
-/** The fields of a hunt's result that qualify its verdict. */
-export function ledgerFields(entries: readonly Entry[]) {
-  const having = (dimension: Entry["dimension"], status: Entry["status"]): Entry[] =>
-    entries.filter((entry) => entry.dimension === dimension && entry.status === status);
-  const unlessEmpty = <Item>(items: Item[]): Item[] | undefined => (items.length > 0 ? items : undefined);
-  const hasFailed = having("checks", "failed").length > 0;
-
-  // "Not tested" lists the dimensions of the search, then the checks, and then the timers and sizes.
-  const rank = ({ dimension, gap }: Entry): number => (["timers", "sizes"].includes(dimension) ? 2 : Number(!!gap));
-
-  return {
-    ledger: entries.map(({ gap: _gap, row: _row, undecided: _undecided, unfinished: _unfinished, ...entry }) => entry),
-    checked: Object.fromEntries(having("checks", "checked").map(({ name, runs }) => [name, runs])),
-    checkGaps: unlessEmpty(entries.flatMap(({ gap }) => gap ?? [])),
-    invariantGaps: unlessEmpty(having("invariants", "unknown").map(({ reason }) => reason)),
-    unfinished: hasFailed ? undefined : having("work", "unknown")[0]?.unfinished,
-    withoutVerdict: entries.flatMap(({ undecided }) => undecided ?? []),
-    untested: entries.toSorted((a, b) => rank(a) - rank(b)).flatMap(({ row }) => row ?? []),
-    leftOut: having("limits", "skipped").map(({ name }) => name),
-    notAsked: unlessEmpty(having("promises", "skipped").map(({ name, reason }) => ({ name, reason }))),
-  };
 }

@@ -1,5 +1,5 @@
 /** How `assertProperty` and `verify` end if they found no failure. */
-import { notTestedText } from "../../campaign/checks/report.ts";
+import { notTestedText } from "../../campaign/ledger/words.ts";
 import type { CountedRemark } from "../../explain/remarks/remark.ts";
 import { remarkLines } from "../../explain/remarks/words.ts";
 import { warn } from "../../text/warn.ts";
@@ -16,11 +16,11 @@ export function passed(runs: number, remarks: readonly CountedRemark[] = [], gap
 }
 
 /** Prints the diagnostics of a hunt without a failure, and throws unless it passed. */
-export function huntPassed(hunt: Concluded & Pick<HuntResult, "verdict">, isBundled: boolean): Verified {
+export function huntPassed(hunt: Concluded & Pick<HuntResult, "verdict">): Verified {
   const { runs, warnings } = passed(hunt.runs, hunt.remarks);
   if (hunt.verdict !== "pass") throw new ScenarioError(unknownText(hunt));
 
   const undecided = toleratedRuns(hunt);
-  for (const text of [...undecided, ...passNotices(hunt, isBundled)]) warn(text);
+  for (const text of [...undecided, ...passNotices(hunt)]) warn(text);
   return { runs, warnings: [...undecided, ...warnings] };
 }

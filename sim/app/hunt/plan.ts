@@ -8,7 +8,7 @@
  * 2. `runJobs` (`campaign/jobs/loop.ts`) hands out the seeds, as it does for sweeps, properties and the browser.
  * 3. `runJob` (`campaign/jobs/run-job.ts`) proposes, runs and confirms the scenarios of one seed. Each run calls
  *    `drive` and `review`. For speed, most runs are lean (`run/lean.ts`).
- * 4. `Tally` folds the outcomes, and `conclude` (`app/hunt/conclusion.ts`) makes the ledger, which decides the verdict.
+ * 4. `Tally` counts the outcomes into a ledger, from which `conclude` (`app/hunt/conclusion.ts`) derives the verdict.
  * 5. `shrinker` (`app/hunt/shrinker.ts`) shrinks a failure, within the assumptions in `campaign/shrink/assumptions.ts`.
  * 6. `writeSmallest` (`app/hunt/replay.ts`) writes the scenario, and runs that file into a trace with its explanation.
  *    `diagnose/failure` reruns it, slices its calls (`handlers`), and groups those into `rows`.

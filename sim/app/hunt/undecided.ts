@@ -15,7 +15,7 @@ import { flagsToRepeat } from "../../campaign/search/budget/position.ts";
 import { plainSlice } from "../../campaign/search/budget/walks.ts";
 import { shellQuoted } from "../../platform/program.ts";
 import { FailureFile, type Output } from "./failure-file.node.ts";
-import type { UndecidedRuns } from "../../campaign/tally/entries.ts";
+import type { UndecidedRuns } from "../../campaign/ledger/verdicts.ts";
 import type { PlannedHunt } from "./plan.ts";
 
 interface Settings extends Output {

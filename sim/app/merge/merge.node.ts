@@ -7,7 +7,7 @@ import type { HuntCampaign } from "../hunt/campaign.node.ts";
 import type { FailureSettings } from "../hunt/failures.node.ts";
 import { recordedFailure } from "../hunt/recorded.ts";
 import { conclude } from "../hunt/conclusion.ts";
-import { undecidedRuns } from "../../campaign/tally/entries.ts";
+import { undecidedRuns } from "../../campaign/ledger/verdicts.ts";
 import { huntResult, type HuntResult } from "../hunt/result.ts";
 import { refuseWrongInput, writeFailures } from "../hunt/hunt.ts";
 import { planForFiles } from "./merge-plan.node.ts";

@@ -8,8 +8,8 @@
  *    `explain/remarks/checks.ts`.
  * 2. After every run, `gapsOfRun` compares what the protocol declares with the checks that the run evaluated and the
  *    hooks that it called. The plan only supplies the reasons, so no declared check is missing without a gap.
- * 3. `GapTally` counts the gaps of a hunt, a property or one cell of a sweep. A check that no run made becomes a remark
- *    in the verdict line, unless `isLesser` says otherwise.
+ * 3. `LedgerCounter` counts the gaps of a hunt, a property or one cell of a sweep. A check that no run made becomes a
+ *    remark in the verdict line, unless `isLesser` says otherwise.
  * 4. `observe/checks/untested-checks.ts` reports what a protocol no longer declares or compares: the invariants of a
  *    variant's base, and a constant `replicated`.
  * 5. After a pass, `probeChecks` (`app/probe`) records some runs again, and tries each user's invariant on damaged
@@ -82,7 +82,7 @@ export function removeDropped(document: ScenarioDocument, gaps: CheckPlan["gaps"
   if (isMap(expect)) for (const { name } of gaps) expect.delete(name);
 }
 
-/** Passes the reasons on to the runs, and so to the tally. */
+/** Passes the reasons on to the runs, and so to the ledger. */
 export const withDropped = (plan: CampaignPlan, gaps: CheckPlan["gaps"]): CampaignPlan =>
   gaps.length === 0 ? plan : { ...plan, dropped: [...(plan.dropped ?? []), ...gaps] };
 

@@ -1,6 +1,6 @@
 /** Adds up, over a hunt, how often each named assertion held. */
 import type { AssertionCount } from "../../runtime/assertions.ts";
-import { sortedEntries } from "../tally/evidence.ts";
+import { sortedEntries } from "../../data/maps.ts";
 
 export interface AssertionTotal extends AssertionCount {
   /** In how many runs its condition was true at least once, and in how many it was false. */

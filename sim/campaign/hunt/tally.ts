@@ -1,15 +1,18 @@
 /** What a campaign adds up to, outcome by outcome in the order of their jobs. */
-import { increment } from "../../data/maps.ts";
+import { increment, sortedEntries } from "../../data/maps.ts";
+import type { ProtocolTimer } from "../../explain/remarks/checks.ts";
+import type { Remark } from "../../explain/remarks/remark.ts";
 import { isBehaviour } from "../coverage/covered.ts";
 import { sumOutages, type GradedOutages } from "../jobs/graded-outages.ts";
 import type { Failure, Job, Operations, Outcome, OutcomeKind } from "../jobs/job.ts";
 import { WarningFilter } from "../jobs/saved-boots.ts";
-import { EvidenceTally, sortedEntries, type PooledEvidence } from "../tally/evidence.ts";
+import { LedgerCounter } from "../ledger/counter.ts";
+import type { Ledger } from "../ledger/ledger.ts";
 import { groupOf, RunTally, type RemarkOfRuns } from "../tally/tally.ts";
 import { AssertionTally, type AssertionTotal } from "./assertions.ts";
 import { advisoryGroupOf, foundFailure, withRun } from "./found.ts";
 import { cannotStart } from "./startup.ts";
-import { GapTally, type PooledGaps } from "../tally/gaps.ts";
+import { TimerTally } from "../tally/timers.ts";
 import { attemptsIn, sumOperations } from "../search/fold.ts";
 
 /** A failure, with the first run that showed it and how many did. Of what breaks in one run, the first thing is its failure. */
@@ -53,7 +56,17 @@ export interface UncheckedRuns {
   readonly runs: number;
 }
 
-export interface HuntReport extends PooledEvidence, PooledGaps {
+export interface ActionCoverage {
+  readonly name: string;
+  /** The runs that called it, and those in which a call succeeded. */
+  readonly runs: number;
+  readonly succeeded: number;
+}
+
+export interface HuntReport {
+  /** What the runs checked and skipped. */
+  readonly ledger: Ledger;
+  readonly invariantDoubts: readonly Remark[];
   readonly runs: number;
   readonly events: number;
   readonly virtualNs: number;
@@ -66,10 +79,11 @@ export interface HuntReport extends PooledEvidence, PooledGaps {
   readonly faults: { readonly [kind: string]: { readonly runs: number; readonly times: number } };
   /** Set if fixed faults took effect, but no random fault did in any run. */
   readonly onlyFixedFaults?: true | undefined;
-  /** Set if every run that passed left its work unfinished: the protocol's sentence about the first. */
-  readonly unfinished?: string | undefined;
-  /** Set if only some did: their number, and that sentence. */
-  readonly partlyUnfinished?: { readonly runs: number; readonly first: string } | undefined;
+  readonly longestFaultNs?: number | undefined;
+  /** The timers that no fault outlasted, the longest first. */
+  readonly longerTimers: readonly ProtocolTimer[];
+  /** The test's `actions` that were called, if any. */
+  readonly actions?: readonly ActionCoverage[] | undefined;
   readonly remarks?: readonly RemarkOfRuns[] | undefined;
   /** The run of the scenario as written, if it failed or has remarks. No count includes it. */
   readonly asWritten?: Outcome | undefined;
@@ -108,8 +122,9 @@ export interface Acted {
 
 export class Tally {
   readonly #tally = new RunTally();
-  readonly #evidence = new EvidenceTally();
-  readonly #gaps = new GapTally();
+  readonly #checks = new LedgerCounter();
+  readonly #timers = new TimerTally();
+  readonly #actions = new Map<string, ActionCoverage>();
   readonly #advisories = new Map<string, FoundFailure>();
   #events = 0;
   #virtualNs = 0;
@@ -127,8 +142,6 @@ export class Tally {
   #acted: Acted | undefined;
   /** Undefined until a fault takes effect. */
   #onlyFixedFaults: boolean | undefined;
-  #unfinished: HuntReport["partlyUnfinished"];
-  #hasFinishedWork = false;
   #unstarted = 0;
   #savedBootRuns = 0;
   readonly #warnings = new WarningFilter();
@@ -142,8 +155,8 @@ export class Tally {
     if (outcome.savedBoots !== undefined) this.#savedBootRuns += 1;
     if (outcome.hasNotStarted === true) this.#unstarted += 1;
     const newRemarks = this.#tally.add(outcome);
-    this.#evidence.add(outcome);
-    this.#gaps.add(outcome);
+    this.#checks.add(outcome);
+    this.#timers.add(outcome);
     if (outcome.advisory !== undefined) this.#advise({ ...outcome, ...outcome.advisory }, job);
     this.#events += outcome.events;
     this.#virtualNs += outcome.virtualNs;
@@ -153,11 +166,10 @@ export class Tally {
     }
     if (outcome.onlyFixedFaults === true) this.#onlyFixedFaults ??= true;
     else if (Object.keys(outcome.faults).some((kind) => kind !== "heal")) this.#onlyFixedFaults = false;
-    if (outcome.unfinished !== undefined) {
-      const { runs = 0, first = outcome.unfinished } = this.#unfinished ?? {};
-      this.#unfinished = { runs: runs + 1, first };
+    for (const { name, hasSucceeded } of outcome.actions ?? []) {
+      const { runs = 0, succeeded = 0 } = this.#actions.get(name) ?? {};
+      this.#actions.set(name, { name, runs: runs + 1, succeeded: succeeded + Number(hasSucceeded) });
     }
-    this.#hasFinishedWork ||= outcome.kind === "pass" && outcome.unfinished === undefined;
     const count = newRemarks + outcome.covered.filter((one) => !this.#covered.has(one) && isBehaviour(one)).length;
     if (count > 0) this.#discoveries.push({ run: this.#tally.runs, count });
     for (const name of new Set(outcome.failures.map((one) => one.name))) increment(this.#violated, name);
@@ -178,6 +190,8 @@ export class Tally {
     const neverCompleted = [...this.#operationsByKind].filter(([, { answered }]) => answered === 0)
       .map(([f, { invoked }]) => [f, invoked] as const);
     return {
+      ledger: this.#checks.ledger,
+      invariantDoubts: this.#checks.invariantDoubts,
       runs: this.#tally.runs,
       events: this.#events,
       virtualNs: this.#virtualNs,
@@ -185,10 +199,10 @@ export class Tally {
       outcomes: { ...this.#tally.outcomes },
       faults: Object.fromEntries(sortedEntries(this.#faults)),
       onlyFixedFaults: this.#onlyFixedFaults || undefined,
-      ...(this.#hasFinishedWork ? { partlyUnfinished: this.#unfinished } : { unfinished: this.#unfinished?.first }),
+      longestFaultNs: this.#timers.longestFaultNs || undefined,
+      longerTimers: this.#timers.longerTimers,
       ...(remarks.length > 0 && { remarks }),
-      ...this.#evidence.report(),
-      ...this.#gaps.report(),
+      ...(this.#actions.size > 0 && { actions: sortedEntries(this.#actions).map(([, action]) => action) }),
       ...(this.#advisories.size > 0 && { advisories: [...this.#advisories.values()] }),
       ...this.#assertions.report(),
       ...(this.#discoveries.length > 0 && { discoveries: [...this.#discoveries] }),

@@ -7,7 +7,8 @@
  */
 import { appliesTo, rowOf } from "../../explain/remarks/remark.ts";
 import type { RunResult } from "../../result/result.ts";
-import { EvidenceTally } from "../tally/evidence.ts";
+import { LedgerCounter } from "../ledger/counter.ts";
+import { entriesIn } from "../ledger/ledger.ts";
 import { RunTally } from "../tally/tally.ts";
 import { unfakedTurn } from "../../platform/next-turn.ts";
 import { warn } from "../../text/warn.ts";
@@ -21,23 +22,23 @@ export function warnOnce(warnings: readonly string[], where = ""): void {
 
 /** What a user's invariants and rules did in several runs. One run may lack a key that the next one has. */
 export class PropertyTally {
-  readonly #evidence = new EvidenceTally();
+  readonly #checks = new LedgerCounter();
   readonly #runs = new RunTally();
 
   add({ ownInvariants, seed, verdict, remarks }: RunResult): this {
-    this.#evidence.add({ ownInvariants });
+    this.#checks.add({ ownInvariants });
     this.#runs.add({ seed, kind: verdict, remarks: remarks?.filter((remark) => appliesTo("generated", remark)) });
     return this;
   }
 
   /** The reasons why an invariant was not really checked. Each makes the verdict unknown. */
   get gaps(): string[] {
-    return [...(this.#evidence.report().invariantGaps ?? [])];
+    return entriesIn(this.#checks.ledger, "invariants", "unknown").map(({ reason }) => reason);
   }
 
   /** Those about something that never happened, or about a name that moved. */
   get warnings(): string[] {
-    const remarks = [...(this.#evidence.report().invariantDoubts ?? []), ...this.#runs.remarks];
+    const remarks = [...this.#checks.invariantDoubts, ...this.#runs.remarks];
     return remarks.filter((remark) => rowOf(remark).needsEveryRun || rowOf(remark).isPrinted).map(({ text }) => text);
   }
 }

@@ -1,7 +1,7 @@
 /** A sweep as `sweep --json` prints it (version 1; fields are only ever added). */
 import type { VerdictKind } from "../../check/verdict.ts";
 import { mapValues } from "../../data/records.ts";
-import type { PooledGaps } from "../tally/gaps.ts";
+import { gapsField, type CountedGap } from "../ledger/ledger.ts";
 import type { RemarkOfRuns } from "../tally/tally.ts";
 import type { Difference } from "./difference.ts";
 import type { Note } from "./notes.ts";
@@ -43,7 +43,7 @@ export interface SweptCellJson {
   /** The warnings, lower bounds and caveats of its runs. */
   readonly notes: readonly Note[];
   readonly remarks: readonly RemarkOfRuns[];
-  readonly checkGaps?: PooledGaps["checkGaps"];
+  readonly checkGaps?: readonly CountedGap[] | undefined;
   /** By the metric's name; null where no run had a value. Names of durations in nanoseconds end in `Ns`. */
   readonly metrics: { readonly [metric: string]: { readonly [figure: string]: unknown } | null };
 }
@@ -71,7 +71,7 @@ export const cellsJson = (cells: readonly SweptCell[]): SweptCellJson[] =>
     verdicts: kinds,
     notes: [...samples.notes.values()],
     remarks: samples.tally.remarks,
-    checkGaps: samples.gaps.report().checkGaps,
+    checkGaps: gapsField(samples.ledger),
     metrics: mapValues(metrics, (summary, metric) => summary && summaryJson(summary, unitOf(metric) === "duration")),
   }));
 

@@ -43,7 +43,7 @@ import { shellQuoted } from "../../text/shell.ts";
 import { withDesign } from "../design/page.ts";
 import { knownLevel } from "../../check/known-levels.ts";
 import { sweepGaps, sweepReservation, sweepReservations } from "./reservation.ts";
-import { notTestedText } from "../checks/report.ts";
+import { notTestedText } from "../ledger/words.ts";
 
 /** How the user called the program. */
 export interface SweepCall {

@@ -2,14 +2,15 @@
  * The caveats of a sweep that passed. A reservation goes into the verdict line, as in "PASS, but …". A gap is a
  * check that some runs skipped, and the lesser ones are listed under "Not tested".
  *
- * A cell is one combination of the sweep's settings. Each is its own system, so a check that ran in one cell does
- * not make up for another cell that skipped it.
+ * A cell is one combination of the sweep's settings. Each is its own system and has its own ledger, so a check that
+ * ran in one cell does not make up for another cell that skipped it.
  */
 import { checkLabel } from "../../explain/remarks/checks.ts";
 import { countOf } from "../../text/units.ts";
-import { gapTexts, lesserGaps } from "../checks/report.ts";
 import { recommendedIn } from "../design/certainty.ts";
-import { neverCheckedRemarks, type CountedGap } from "../tally/gaps.ts";
+import { lesserGaps } from "../ledger/gaps.ts";
+import type { CountedGap } from "../ledger/ledger.ts";
+import { gapTexts, neverCheckedRemarks } from "../ledger/words.ts";
 import { sweepVerdict, type SweepReport, type SweptCell } from "./sweep.ts";
 
 /** The cells that a pass vouches for. */
@@ -32,7 +33,7 @@ export function sweepReservations(report: SweepReport): string[] {
   const found = cells.flatMap(({ samples }) =>
     samples.tally.remarks.filter(({ severity }) => severity === "reservation"),
   );
-  const unchecked = cells.flatMap(({ samples }) => neverCheckedRemarks(samples.gaps.report()));
+  const unchecked = cells.flatMap(({ samples }) => neverCheckedRemarks(samples.ledger));
   return [
     ...counted(found.map(({ text }) => text)).map(([text, count]) => `${text} ${share(count)}`),
     ...counted(unchecked.map(({ text }) => text)).map(([text, count]) =>
@@ -52,7 +53,7 @@ export function sweepGaps(report: SweepReport, protocol: string): string[] {
   const gaps = new Map<string, CountedGap>();
   for (const { samples } of passedCells(report)) {
     // A name without a dot or a slash is that of a bundled protocol.
-    for (const gap of lesserGaps(samples.gaps.report(), !/[./]/.test(protocol))) {
+    for (const gap of lesserGaps(samples.ledger, /[./]/.test(protocol))) {
       const key = `${checkLabel(gap)} ${gap.reason}`;
       const { runs = 0, withinMs = 0 } = gaps.get(key) ?? {};
       gaps.set(key, { ...gap, runs: runs + gap.runs, withinMs: Math.max(withinMs, gap.withinMs ?? 0) });

@@ -2,7 +2,8 @@ import { knownLevel } from "../../check/known-levels.ts";
 import type { RunOverTime } from "../../metrics/over-time.ts";
 import type { Outcome, OutcomeKind, Qualifiers } from "../jobs/job.ts";
 import type { RunSample } from "../statistics/pooled.ts";
-import { GapTally } from "../tally/gaps.ts";
+import { LedgerCounter } from "../ledger/counter.ts";
+import type { Ledger } from "../ledger/ledger.ts";
 import { RunTally } from "../tally/tally.ts";
 import { metricOf } from "./names.ts";
 import { addNote, isAborted, notesOf, remarkNotes, type Notes } from "./notes.ts";
@@ -20,7 +21,7 @@ export interface Column {
 export class CellSamples {
   readonly tally = new RunTally();
   readonly kinds = this.tally.outcomes;
-  readonly gaps = new GapTally();
+  readonly #ledger = new LedgerCounter();
   /** Those of the first run. */
   faults: Qualifiers["faults"];
   /** The slow timers that were in the same phase at the first fault of every run. */
@@ -65,7 +66,7 @@ export class CellSamples {
     const locked = this.runs === 0 ? timers : this.lockedTimers;
     this.lockedTimers = locked.filter((one) => timers.some((other) => isSamePhase(one, other)));
     this.tally.add(outcome);
-    this.gaps.add(outcome);
+    this.#ledger.add(outcome);
     this.#countChecks(outcome, metrics);
     this.events += events;
     this.virtualNs += virtualNs;
@@ -86,6 +87,10 @@ export class CellSamples {
 
   get runs(): number {
     return this.tally.runs;
+  }
+
+  get ledger(): Ledger {
+    return this.#ledger.ledger;
   }
 
   get notes(): Notes {

@@ -3,16 +3,17 @@
  * Text that is too long is shortened by naming fewer items, as in "faults (crash, pause and 3 more)".
  *
  * `briefReport` puts together the verdict, what was simulated, "Checked", "Partly checked", "Not tested" and the
- * summary. A *gap* is one entry of the last two.
+ * summary. The three in quotes come from the hunt's ledger.
  *
  * - Walks are short random schedules, and additional runs are those besides each seed's usual one.
  * - The bare search tests a CRDT's updates and merges without a network.
  * - `acted` counts how often a mutant's code took effect.
- * - `protocol === SERVICES` marks a test of real services. A fault may interrupt one of their database statements.
+ * - `protocol === SERVICES` marks a test of real services.
  */
-import { neverChecked } from "../../campaign/tally/gaps.ts";
 import type { Operations } from "../../campaign/jobs/job.ts";
-import type { Untested } from "../../campaign/swarm/untested.ts";
+import { wasAlwaysDropped } from "../../campaign/ledger/gaps.ts";
+import { entriesIn } from "../../campaign/ledger/ledger.ts";
+import { partlyCheckedTexts, untestedClauses } from "../../campaign/ledger/words.ts";
 import { countOf, formatCount, formatDuration, formatRatio } from "../../explain/index.ts";
 import { RECOVERS, SERVICES } from "../../scenario/services/config.ts";
 import { paragraph } from "../output/terminal.ts";
@@ -26,9 +27,6 @@ const MAX_LINES = 10;
 const MIN_UNTESTED_LINES = 3;
 const MAX_PARTLY_LINES = 3;
 
-/** One part of "Not tested", with at most this many of its items named. */
-type UntestedText = (maxNamed: number) => string;
-
 /** `conclusion` and `summary` are the first and last lines, as the full report has them. */
 export function briefReport(result: HuntResult, conclusion: string, summary: string, style: ReportStyle): string {
   const { paint, columns } = style;
@@ -39,8 +37,8 @@ export function briefReport(result: HuntResult, conclusion: string, summary: str
 }
 
 /** Checks that some runs dropped or relaxed: as many as fit, and a count of the rest. */
-function partlyChecked({ untested = [] }: HuntResult, columns: number): string[] {
-  const gaps = untested.flatMap(({ dimension, items }) => (dimension === "checks" ? items : []));
+function partlyChecked({ ledger }: HuntResult, columns: number): string[] {
+  const gaps = partlyCheckedTexts(ledger);
   // The candidates omit 0, 1, 2… items from the end.
   const texts = gaps.map((_, omitted) => {
     const shown = [
@@ -94,28 +92,26 @@ export function testEvidence(operations: Partial<Operations> = {}, additionalRun
 }
 
 /** The expectations, each with its number of runs unless all runs checked it. */
-export function checkedText({ expected = [], checked, runs, checkGaps }: HuntResult): string {
+export function checkedText({ expected = [], checked, runs, ledger }: HuntResult): string {
   const withRuns = (name: string, count = runs): string => {
     if (count === runs) return name;
     if (name !== RECOVERS) return `${name} (skipped in ${countOf(runs - count, "run")})`;
     return `${name} (in ${formatCount(count)} of ${countOf(runs, "run")}; the rest had no fault, or could not show a recovery)`;
   };
 
-  // A check that was expected, but that no run actually made, must not be listed as checked.
-  const neverMade = neverChecked({ checkGaps }).filter(({ isInvariant, hook }) => !isInvariant && hook === undefined);
-  const names = expected.filter((name) => !neverMade.some((gap) => gap.name === name));
+  const names = expected.filter((name) => !wasAlwaysDropped(ledger, name));
   return names.map((name) => withRuns(name, checked?.[name])).join(", ");
 }
 
 function checkLines(result: HuntResult): string[] {
   const { mutant, acted, outages, runs } = result;
   const checked = checkedText(result);
-  const exemptions = result.untested?.filter(({ dimension }) => dimension === "exemptions") ?? [];
+  const exemptions = entriesIn(result.ledger, "exemptions", "skipped");
   const graded = outages && `; ${countOf(outages.caught + outages.missed, "outage")} graded`;
 
   const lines: string[] = [];
   if (checked !== "") lines.push(`Checked: ${checked}${graded ?? ""}.`);
-  if (exemptions.length > 0) lines.push(`Exempt: ${exemptions.map(({ detail }) => detail).join("; ")}.`);
+  if (exemptions.length > 0) lines.push(`Exempt: ${exemptions.map(({ reason }) => reason).join("; ")}.`);
   if (acted !== undefined) {
     lines.push(`The mutant ${mutant} ${acted.times === 0 ? "never triggered" : actedText(acted, runs)}.`);
   }
@@ -123,105 +119,13 @@ function checkLines(result: HuntResult): string[] {
 }
 
 /** Names as many items of each list as fit into `room` lines. */
-function notTested(result: HuntResult, room: number, { paint, columns }: ReportStyle): string {
-  const gaps = gapsOf(result);
-  if (gaps.length === 0) return "Add --verbose for the coverage.";
+function notTested({ ledger, protocol }: HuntResult, room: number, { paint, columns }: ReportStyle): string {
+  if (untestedClauses(ledger).length === 0) return "Add --verbose for the coverage.";
 
+  const maxNamedTimers = protocol === SERVICES ? 2 : Infinity;
   const textWith = (maxNamed: number): string => {
-    const list = gaps.map((gap) => gap(maxNamed)).join("; ");
+    const list = untestedClauses(ledger, maxNamed, maxNamedTimers).join("; ");
     return paragraph(`${paint.yellow("Not tested:")} ${list}. Add --verbose for details.`, columns, "", "  ");
   };
   return [Infinity, 8, 6, 5, 4, 3, 2, 1].map(textWith).find((text) => lineCount(text) <= room) ?? textWith(0);
-}
-
-/** A gap that names its first items. Empty if there are none. */
-function listedGap(noun: string, items: readonly string[]): UntestedText[] {
-  const gap: UntestedText = (maxNamed) => {
-    if (maxNamed === 0) return countOf(items.length, noun);
-    const more = items.length > maxNamed ? ` and ${formatCount(items.length - maxNamed)} more` : "";
-    return `${noun}${items.length === 1 ? "" : "s"} (${items.slice(0, maxNamed).join(", ")}${more})`;
-  };
-  return items.length === 0 ? [] : [gap];
-}
-
-/** A gap that only counts its items, for names that only the protocol's author knows. */
-const countedGap = (noun: string, count: number, qualifier: string): UntestedText[] =>
-  count === 0 ? [] : [() => `${countOf(count, noun)} ${qualifier}`];
-
-/**
- * Which of "consistency" and "progress" the protocol declares no guarantee for. Generated runs then do not check
- * it.
- */
-function undeclaredGuarantees({ protocol, checked, operations }: HuntResult, skipped: readonly string[]): string[] {
-  if (operations?.bareUpdates !== undefined) return [];
-  if (checked === undefined || protocol === SERVICES || (operations?.invoked ?? 0) === 0) return [];
-
-  const known = [...Object.keys(checked), ...skipped];
-  const hasSafety = known.some((name) => !["invariants", "progress", "converged"].includes(name));
-  return [...(hasSafety ? [] : ["consistency"]), ...(known.includes("progress") ? [] : ["progress"])];
-}
-
-/**
- * The `sometimes` conditions that no run reached. Those that the user wrote, in a module or in the scenario, are
- * named. A bundled protocol's names mean nothing to the user, so they are only counted.
- */
-function unreachedGaps({ protocol, neverReached, sometimesNeverReached = [] }: HuntResult): UntestedText[] {
-  // A user's protocol is given by its path.
-  const isUserModule = /[./]/.test(protocol);
-  const named = isUserModule ? neverReached : sometimesNeverReached;
-  const others = neverReached.filter((name) => !named.includes(name)).length;
-  return [...listedGap("unreached condition", named), ...countedGap("rare condition", others, "that no run reached")];
-}
-
-/** Each statement should be interrupted both `before` and `after` it takes effect. This lists those that were not. */
-function uninterruptedStatements({ statements = [] }: HuntResult): string[] {
-  return statements.flatMap(({ service, statement, before, after }) => {
-    if (before > 0 && after > 0) return [];
-
-    const text = `${service}: \`${statement}\``;
-    if (before > 0) return `${text} after its effect`;
-    return after > 0 ? `${text} before its effect` : text;
-  });
-}
-
-/** The parts of "Not tested", in the order in which they are printed. */
-function gapsOf(result: HuntResult): UntestedText[] {
-  const { untested = [], notAsked = [], leftOut, rulesNeverReached } = result;
-  const itemsOf = (wanted: Untested["dimension"]): readonly string[] =>
-    untested.flatMap(({ dimension, items }) => (dimension === wanted ? items : []));
-  const skipped = [...new Set([...notAsked.map(({ name }) => name), ...leftOut, ...itemsOf("guarantees")])];
-
-  // Up to three skipped checks are named even if there is no room. The timers also ignore `maxNamed`.
-  const leastNamed = Math.min(skipped.length, 3);
-  const skippedGaps = listedGap("skipped check", skipped).map(
-    (gap): UntestedText =>
-      (maxNamed) =>
-        gap(Math.max(maxNamed, leastNamed)),
-  );
-  const namedTimers = result.protocol === SERVICES ? 2 : Infinity;
-  const timerGaps = listedGap("timer", itemsOf("timers")).map(
-    (gap): UntestedText =>
-      () =>
-        `faults that outlast the ${gap(namedTimers)}`,
-  );
-  const fixedTexts = [...itemsOf("sizes"), ...itemsOf("searches")];
-
-  return [
-    ...skippedGaps,
-    ...itemsOf("liveness").map((text) => () => text),
-    ...timerGaps,
-    ...fixedTexts.map((text) => () => text),
-    ...listedGap("undeclared guarantee", undeclaredGuarantees(result, skipped)),
-    ...unreachedGaps(result),
-    ...listedGap("uninterrupted statement", uninterruptedStatements(result)),
-    ...listedGap("action", itemsOf("actions")),
-    ...listedGap("fault", itemsOf("faults")),
-    ...listedGap("ineffective fault", itemsOf("ineffective faults")),
-    ...listedGap("opt-in fault", itemsOf("opt-in faults")),
-    ...listedGap("operation", itemsOf("operations")),
-    ...listedGap("fixed option", itemsOf("options")),
-    ...listedGap("workload", itemsOf("workload")),
-    ...(itemsOf("cluster").length === 0 ? [] : [() => "other cluster sizes"]),
-    ...countedGap("code path", rulesNeverReached.length, "that never ran"),
-  ];
 }

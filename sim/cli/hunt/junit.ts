@@ -10,9 +10,10 @@ import type { HuntResult } from "../../app/hunt/result.ts";
 import { testSuites, type TestCase } from "../output/junit.ts";
 import { auditCases } from "./mutants-report.ts";
 import { whyUntested } from "../../app/hunt/diagnostics.ts";
-import type { UndecidedRuns } from "../../campaign/tally/entries.ts";
+import type { UndecidedRuns } from "../../campaign/ledger/verdicts.ts";
 import { repeatCommands } from "../../app/hunt/undecided.ts";
-import type { Untested } from "../../campaign/swarm/untested.ts";
+import { entriesIn, type Dimension } from "../../campaign/ledger/ledger.ts";
+import { entryText, untestedEntries } from "../../campaign/ledger/words.ts";
 
 export function formatJunit(result: HuntResult): string {
   const { scenario, protocol, mutant, runs, failures, withoutVerdict, wallTimeMs, missing = [], audit = [] } = result;
@@ -46,13 +47,15 @@ function verdictCase({ verdict, runs }: HuntResult, className: string, cases: re
   return [{ className, name: "verdict", [element]: { type: verdict, message } }];
 }
 
-const LIMITS_OF_PASS: readonly Untested["dimension"][] = ["guarantees", "checks", "exemptions", "timers", "sizes"];
+const LIMITS_OF_PASS: readonly Dimension[] = ["guarantees", "checks", "exemptions", "timers", "sizes"];
 
-function untestedLines({ verdict, untested = [], leftOut }: HuntResult): string[] {
+function untestedLines({ verdict, ledger }: HuntResult): string[] {
   if (verdict !== "pass") return [];
-  const rows = untested.filter(({ dimension, items }) => LIMITS_OF_PASS.includes(dimension) && items.length > 0);
+  const listed = untestedEntries(ledger)
+    .filter(({ dimension, items = [] }) => LIMITS_OF_PASS.includes(dimension) && items.length > 0);
+  const leftOut = entriesIn(ledger, "limits", "skipped").map(({ name }) => name);
   const limits = leftOut.length === 0 ? [] : [`${leftOut.join(", ")} under random faults`];
-  return [...rows.map(({ detail }) => detail), ...limits].map((text) => `not tested: ${text}`);
+  return [...listed.map(entryText), ...limits].map((text) => `not tested: ${text}`);
 }
 
 /** An error fails the suite in CI, so the runs that a passing hunt tolerates are skipped cases. */

@@ -7,6 +7,7 @@
  * `markup` is a template tag that escapes its values, and leaves out `false`.
  */
 import { seedOf } from "../../app/hunt/file-seed.ts";
+import { unreachedConditionsIn } from "../../campaign/ledger/ledger.ts";
 import { countOf, formatCount, formatDuration, formatRatio } from "../../explain/index.ts";
 import { reservationOf } from "../../explain/remarks/words.ts";
 import { shellQuoted } from "../../platform/program.ts";
@@ -117,7 +118,7 @@ function statementsTable({ statements = [] }: HuntResult): Content {
 
 function neverReachedList({
   assertions = [],
-  neverReached,
+  ledger,
   services = [],
   targets = [],
   statements = [],
@@ -125,7 +126,7 @@ function neverReachedList({
   const unmet = assertions.filter(({ status }) => status === "unreached" || status === "neverTrue");
   const isNeverTrue = (name: string): boolean =>
     unmet.some((assertion) => assertion.name === name && assertion.status === "neverTrue");
-  const conditions = new Set([...unmet.map(({ name }) => name), ...neverReached]);
+  const conditions = new Set([...unmet.map(({ name }) => name), ...unreachedConditionsIn(ledger)]);
   const untargeted = services.filter((name) => !targets.some(({ service }) => service === name));
   const uninterrupted = statements.filter(({ before, after }) => before + after === 0).length;
 

@@ -20,7 +20,7 @@ import type { Override } from "../../scenario/reading/overrides.ts";
 import { comparison } from "./comparison.ts";
 import { answerSection, rankingSection, standingsText } from "./design.ts";
 import type { SweepSubject } from "../../app/sweep/sweep.node.ts";
-import { notTestedText } from "../../campaign/checks/report.ts";
+import { notTestedText } from "../../campaign/ledger/words.ts";
 import { assumesText, setupRows } from "../../campaign/sweep/setup-words.ts";
 import { shownMetrics } from "../../campaign/sweep/shown.ts";
 import { sweepReservation } from "../../campaign/sweep/reservation.ts";

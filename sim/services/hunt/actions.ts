@@ -1,5 +1,5 @@
 /** What a hunt says about a test's `actions`. */
-import type { ActionCoverage } from "../../campaign/tally/evidence.ts";
+import type { ActionCoverage } from "../../campaign/hunt/tally.ts";
 import type { Remark } from "../../explain/remarks/remark.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { interfaceOf } from "../../scenario/services/config.ts";

@@ -18,6 +18,17 @@ export const statementsCovered = (statements: readonly StatementResult[]): strin
     ...(interruptedAfter ? [coveredKey({ kind: "after", service, statement })] : []),
   ]);
 
+/** Each statement should be interrupted both `before` and `after` it takes effect. This lists those that were not. */
+export function uninterruptedStatements(covered: CoveredRuns): string[] {
+  return statementCoverage(covered).flatMap(({ service, statement, before, after }) => {
+    if (before > 0 && after > 0) return [];
+
+    const text = `${service}: \`${statement}\``;
+    if (before > 0) return `${text} after its effect`;
+    return after > 0 ? `${text} before its effect` : text;
+  });
+}
+
 export const statementCoverage = (covered: CoveredRuns): StatementCoverage[] =>
   coveredFacts(covered, "statement").map(({ service, statement, runs }) => ({
     service,

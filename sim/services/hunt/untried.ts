@@ -1,9 +1,8 @@
 /** The kinds of fault that could affect a scenario's services, and the test's actions, that no run of a hunt had. */
-import { gapText } from "../../campaign/checks/report.ts";
 import { runsWith } from "../../campaign/coverage/covered.ts";
 import type { HuntReport } from "../../campaign/hunt/tally.ts";
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
-import type { Untested } from "../../campaign/swarm/untested.ts";
+import { gapsIn, untested, type Untested } from "../../campaign/ledger/ledger.ts";
 import { sumBy } from "../../data/sum.ts";
 import { serviceTimerText } from "../../explain/remarks/additional-runs.ts";
 import { CHILD_KILLED } from "../../runtime/process.ts";
@@ -18,9 +17,6 @@ const OF_SEVERAL = ["isolate", "partition"];
 const OF_PROGRAMS = ["diskError", "killChild", "silentClient", "diskFull", "diskSlow", "diskStall", "bitrot", "stall"];
 /** A hunt adds these only if they are among its ordinary faults. */
 const NOT_IN_PATTERNS = ["deploy", "diskError", "killChild", "silentClient", "bitrot"];
-
-const row = (dimension: Untested["dimension"], label: string, items: readonly string[]): Untested[] =>
-  items.length === 0 ? [] : [{ dimension, detail: `${label}: ${items.join(", ")}`, items }];
 
 export function untriedFaults(
   deployment: Deployment,
@@ -39,30 +35,28 @@ export function untriedFaults(
 
   const called = actions.map(({ name }) => name);
   return [
-    ...row("actions", "never called", deployment.actions?.filter((name) => !called.includes(name)) ?? []),
-    ...row(
+    ...untested("actions", "never called: ", deployment.actions?.filter((name) => !called.includes(name)) ?? []),
+    ...untested(
       "faults",
-      "never injected",
+      "never injected: ",
       untried.filter((kind) => !manual.includes(kind)),
     ),
-    ...row("ineffective faults", "found no worker process", isChildless ? ["killChild"] : []),
-    ...row("opt-in faults", "injected only if the scenario lists them", manual),
+    ...untested("ineffective faults", "found no worker process: ", isChildless ? ["killChild"] : []),
+    ...untested("opt-in faults", "injected only if the scenario lists them: ", manual),
   ];
 }
 
 /**
- * The services' timers that no fault outlasted, and the checks that additional runs left open. The shortest timers come
+ * The services' timers that no fault outlasted, and the additional runs without a verdict. The shortest timers come
  * first, because an outage in production is most likely to outlast those.
  */
-export function unreachedTimers(plan: CampaignPlan, { longerTimers = [], checkGaps = [] }: HuntReport): Untested[] {
+export function unreachedTimers(plan: CampaignPlan, { longerTimers, ledger }: HuntReport): Untested[] {
   const restriction = restrictionIn(plan);
   const why = restriction === undefined ? "" : ` (the scenario's \`${restriction}\` rules out longer faults)`;
-  const discarded = sumBy(checkGaps, ({ reason, runs }) => (reason === "discarded" ? runs : 0));
-  const relaxed = checkGaps.filter(({ additional }) => additional !== undefined).map(gapText);
-  const detail = `${countOf(discarded, "additional run")} had no verdict`;
+  const discarded = sumBy(gapsIn(ledger), ({ reason, runs }) => (reason === "discarded" ? runs : 0));
+  const undecided = discarded === 0 ? [] : [`${countOf(discarded, "additional run")} had no verdict`];
   return [
-    ...row("timers", `no fault outlasted${why}`, longerTimers.toReversed().map(serviceTimerText)),
-    ...(discarded === 0 ? [] : [{ dimension: "checks", detail, items: [detail] } as const]),
-    ...relaxed.map((text): Untested => ({ dimension: "checks", detail: text, items: [text] })),
+    ...untested("timers", `no fault outlasted${why}: `, longerTimers.toReversed().map(serviceTimerText)),
+    ...untested("checks", "", undecided),
   ];
 }

@@ -8,7 +8,8 @@ import { Tally } from "../../../sim/campaign/hunt/tally.ts";
 import type { CampaignPlan } from "../../../sim/campaign/jobs/job.ts";
 import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
 import { swarmPlan } from "../../../sim/campaign/swarm/plan.ts";
-import { neverChecked } from "../../../sim/campaign/tally/gaps.ts";
+import { neverChecked } from "../../../sim/campaign/ledger/gaps.ts";
+import { checkedIn } from "../../../sim/campaign/ledger/ledger.ts";
 import { implies } from "../../../sim/check/index.ts";
 import { assertProperty, ms, run } from "../../../sim/index.ts";
 import type { AnyProtocol, Invariant } from "../../../sim/protocol.ts";
@@ -72,10 +73,10 @@ test.each(names)("every caller evaluates or reports each check of %s", slow, asy
     const job = { index: 0, seed: 4, lean: true };
     const tally = new Tally();
     tally.add(runJob(plan, job, { protocols: registry }), job);
-    const report = tally.report();
-    const reported = neverChecked(report).map((gap) => gap.name);
+    const { ledger } = tally.report();
+    const reported = neverChecked(ledger).map((gap) => gap.name);
     expect(
-      declared.filter((one) => !isAmong(one, report.checked) && !reported.includes(one)),
+      declared.filter((one) => !isAmong(one, checkedIn(ledger)) && !reported.includes(one)),
       caller,
     ).toEqual([]);
     expect(reported.includes("spy"), caller).toBe(!called.has("spy"));
@@ -271,7 +272,7 @@ test.each<[string, Partial<AnyProtocol>]>([
   ["nothing triggered its `onReply`", { onRequest: {}, invariants: watching({ onReply: () => undefined }) }],
   ["`converged` was never checked", { promises: { converged: true }, promisesWith: () => ({ converged: undefined }) }],
   [
-    "Not tested: no fault outlasted the timer `evict`",
+    "faults that outlast the timer (evict 1m)",
     { onStart: (_, ctx) => ctx.setTimer("evict", ms(60_000)), onTimer: { evict() {} } },
   ],
 ])("a property prints a gap: %s", async (text, parts) => {

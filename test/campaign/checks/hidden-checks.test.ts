@@ -117,7 +117,7 @@ test("verify continues a run that is too short for `onEnd`, and fails it", async
   await expect(verify(`${out}/s.yaml`, { out })).rejects.toThrow("“guard” was violated");
 });
 
-test.each([["onChange() {}, onEvent: { won: breach }", { runs: 2, workers: 1 }, "skipped onEvent.won of guard"]])(
+test.each([["onChange() {}, onEvent: { won: breach }", { runs: 2, workers: 1 }, "onEvent.won of guard"]])(
   "verify prints that it left out a hook of { %s }",
   slow,
   async (hooks, options, gap) => {
@@ -126,7 +126,8 @@ test.each([["onChange() {}, onEvent: { won: breach }", { runs: 2, workers: 1 }, 
     const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
     onTestFinished(() => warn.mockRestore());
     const { warnings } = await verify(`${out}/s.yaml`, { ...options, out });
-    expect(warn.mock.calls.join()).toContain(`Not tested: ${gap}`);
+    expect(warn.mock.calls.join()).toContain(`${gap} in every run, because no node emitted won`);
+    expect(warn.mock.calls.join()).toContain(`Not tested in 2 runs: skipped check (${gap})`);
     expect(warnings.join()).not.toContain("guard");
   },
 );

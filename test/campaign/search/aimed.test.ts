@@ -5,6 +5,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
+import { entryText, untestedEntries } from "../../../sim/campaign/ledger/words.ts";
 import type { HuntResult } from "../../../sim/app/hunt/result.ts";
 import { aimedCluster } from "../../../sim/campaign/aim/cluster.ts";
 import { aimedSteps } from "../../../sim/campaign/search/budget/walks.ts";
@@ -61,8 +62,8 @@ test("a scenario's hunt takes aimed walks, or says which setting rules them out"
 
   const free = await hunt(cwd, "free.yaml", "--runs", "40");
   expect([free.verdict, Object.keys(free.searches ?? {}).includes("aimedWalks")]).toEqual(["fail", true]);
-  const { untested } = await hunt(cwd, "crashes.yaml", "--runs", "2");
-  expect(untested!.map(({ detail }) => detail)).toContain("aimed walks, because `random` is set");
+  const { ledger } = await hunt(cwd, "crashes.yaml", "--runs", "2");
+  expect(untestedEntries(ledger).map(entryText)).toContain("aimed walks, because `random` is set");
 }, 120_000);
 
 test("a second copy of a client's request counts as a retry", () => {

@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { scenarios } from "../../../sim/campaign/arbitraries/scenarios.ts";
+import { reportOf } from "../../../sim/campaign/hunt/tally.ts";
 import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
 import { scenarioOf } from "../../../sim/campaign/jobs/scenario.ts";
 import { swarmProblem } from "../../../sim/campaign/swarm/declaration.ts";
@@ -68,8 +69,9 @@ it("a claim is tested with clients that never retry, too", () => {
 it("the report suggests the declaration", () => {
   const protocol = echo(false, {});
   const plan = swarmPlan("echo", { echo: protocol });
-  const rows = untestedBy(plan, protocol, { covered: {}, checked: { progress: 1 }, faults: {}, runs: 3 } as never);
-  expect(rows.at(-1)?.detail).toContain("declare `staysLive`");
+  const ledger = [{ dimension: "checks", name: "progress", status: "checked", reason: "", runs: 1 }] as const;
+  const rows = untestedBy({ plan, protocol, isOwnProtocol: true }, { ...reportOf([]), ledger, runs: 3 });
+  expect(rows.at(-1)?.reason).toContain("declare `staysLive`");
 });
 
 it("the report counts the runs whose options were changed for slow links", () => {
@@ -82,7 +84,8 @@ it("the report counts the runs whose options were changed for slow links", () =>
     used[scenario.source.includes("preVote") ? "preVote" : "maxEntries"] += 1;
     for (const line of usageOf(scenario)) covered[line] = (covered[line] ?? 0) + 1;
   }
-  expect(untestedBy(plan, protocols["raft"]!, { covered, faults: {}, runs: 300 } as never).at(-1)).toMatchObject({
+  const subject = { plan, protocol: protocols["raft"]!, isOwnProtocol: false };
+  expect(untestedBy(subject, { ...reportOf([]), covered, runs: 300 }).at(-1)).toMatchObject({
     dimension: "exemptions",
     items: [`maxEntries=8 in ${used.maxEntries} runs`, `preVote=true in ${used.preVote} runs`],
   });

@@ -113,7 +113,9 @@ test("a property prints the faults that it never tried, and keeps them out of it
   onTestFinished(() => warn.mockRestore());
   const options = { runs: 1, nodes: 3, mostFaults: 1, faults: ["crash", "partition"] };
   expect((await assertProperty(beats(), options)).warnings).toEqual([]);
-  expect(warn).toHaveBeenCalledWith(expect.stringMatching(/Not tested in 1 run: (crashes|partitions),.* clock skew/));
+  expect(warn).toHaveBeenCalledWith(
+    expect.stringMatching(/Not tested in 1 run: .*faults \((crashes|partitions),.* clock skew/),
+  );
 });
 
 test("a hunt counts its further work, and names the searches that it was too short for", slow, async () => {

@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
+import { entryText, untestedEntries } from "../../../sim/campaign/ledger/words.ts";
 import type { HuntResult } from "../../../sim/app/hunt/result.ts";
 import { faultsEndMs } from "../../../sim/campaign/swarm/swarm-run.ts";
 import { generateScenario } from "../../../sim/campaign/swarm/generate.ts";
@@ -63,9 +64,9 @@ describe("the manual's lease", { timeout: 120_000 }, () => {
     const bounded = assuming('clockError: "200ms"');
     expect((await hunt(bounded, "--runs", "8", "--no-long-faults", "--no-walks")).searches).toBeUndefined();
 
-    const { operations, untested } = await hunt(bounded, "--runs", "8", "--no-walks");
+    const { operations, ledger = [] } = await hunt(bounded, "--runs", "8", "--no-walks");
     expect(operations!.walks).toBeUndefined();
-    expect(untested!.map(({ detail }) => detail)).toContain("walks, because you turned them off");
+    expect(untestedEntries(ledger).map(entryText)).toContain("walks, because you turned them off");
   });
 
   test("a misspelt bound is refused", async () => {

@@ -28,8 +28,8 @@ export default defineProtocol({
 });
 `;
 
-const dimensions = ({ untested = [] }: HuntResult) =>
-  Object.fromEntries(untested.map(({ dimension, detail }) => [dimension, detail]));
+const dimensions = ({ ledger }: HuntResult) =>
+  Object.fromEntries(ledger.map(({ dimension, reason }) => [dimension, reason]));
 const one = ["--workers", "1"];
 
 describe("splitbrain hunt without a scenario", () => {
@@ -58,7 +58,7 @@ describe("splitbrain hunt without a scenario", () => {
     for (const shard of ["1/2", "2/2"])
       await huntJson([...args, "--runs", "8", "--shard", shard, "--out", "shards"], cwd);
     const merged = JSON.parse((await splitbrain(["merge", "shards", "--json"], { cwd })).stdout);
-    expect([merged.runs, merged.events, merged.untested]).toEqual([8, result.events, result.untested]);
+    expect([merged.runs, merged.events, merged.ledger]).toEqual([8, result.events, result.ledger]);
   });
 
   it("passes if a few runs complete no operation, but not if many do", slow, async () => {

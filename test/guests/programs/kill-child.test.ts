@@ -1,5 +1,6 @@
 // @module-tag programs
 import { expect } from "vitest";
+import { untestedEntries } from "../../../sim/campaign/ledger/words.ts";
 import { splitbrain } from "../../cli/cli.ts";
 import { folders } from "../async/support.ts";
 import { simulator } from "../../services/servers/support.ts";
@@ -29,8 +30,8 @@ programTest("killChild spares a shell's children, and both a run and a hunt say 
   const cwd = create({ "s.yaml": JSON.stringify(scenario) });
   expect(simulator(cwd)(scenario).warnings).toContain("`killChild` found no worker process on api");
   const { stdout } = await splitbrain(["hunt", "s.yaml", "--runs", "3", "--workers", "1", "--json"], { cwd });
-  const [{ items }, ineffective] = JSON.parse(stdout).untested;
+  const [faultEntry, ineffective] = untestedEntries(JSON.parse(stdout).ledger);
   expect(ineffective).toMatchObject({ dimension: "ineffective faults", items: ["killChild"] });
-  expect(items).toEqual(expect.arrayContaining(["diskError", "stop"]));
-  expect(items).not.toContain("crash");
+  expect(faultEntry?.items).toEqual(expect.arrayContaining(["diskError", "stop"]));
+  expect(faultEntry?.items).not.toContain("crash");
 });

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
+import { untestedEntries } from "../../../sim/campaign/ledger/words.ts";
 import { scenarioOf } from "../../../sim/campaign/jobs/scenario.ts";
 import { planHunt } from "../../../sim/app/hunt/plan.ts";
 import { splitbrain } from "../../cli/cli.ts";
@@ -99,11 +100,11 @@ test(
   slow,
   async () => {
     const short = await hunt(2, "test=picky.mjs");
-    expect(short.untested).toMatchObject([
+    expect(untestedEntries(short.ledger)).toMatchObject([
       { dimension: "actions", items: ["picky", "print", "refused"] },
       { dimension: "faults" },
       { dimension: "opt-in faults", items: ["deploy"] },
-      { dimension: "checks", items: [expect.stringContaining("extended the deadline of recovers")] },
+      { dimension: "checks", name: "recovers", status: "relaxed" },
     ]);
     const { actions, warnings } = await hunt(20, "test=picky.mjs");
     const picky = actions.find(({ name }: { name: string }) => name === "picky");

@@ -1,21 +1,15 @@
-/** The entries of a ledger that hunts and sweeps share. `app/hunt/ledger.ts` adds those that only a hunt needs. */
+/**
+ * The entries of a ledger for the runs that failed, or had no verdict:
+ *
+ *     { dimension: "checks", name: "linearizable", status: "failed", runs: 2 }
+ *     { dimension: "runs", name: "endless", status: "unknown", runs: 1 }
+ */
 import { countOf } from "../../text/units.ts";
 import { isAborted } from "../hunt/as-written.ts";
 import type { HuntReport } from "../hunt/tally.ts";
 import type { OutcomeKind } from "../jobs/job.ts";
-import type { Untested } from "../swarm/untested.ts";
-import type { CountedGap } from "./gaps.ts";
-import type { LedgerEntry } from "./ledger.ts";
-import { verdictOfRuns } from "./tally.ts";
-
-/** An entry with the facts that the result's fields need. */
-export interface Entry extends LedgerEntry {
-  readonly gap?: CountedGap;
-  /** Set if "Not tested" lists the entry. */
-  readonly row?: Untested | undefined;
-  readonly undecided?: UndecidedRuns;
-  readonly unfinished?: string;
-}
+import { verdictOfRuns } from "../tally/tally.ts";
+import { unknownEntry, type LedgerEntry } from "./ledger.ts";
 
 /** Runs that had no verdict for the same reason. `seed` is that of the first. */
 export interface UndecidedRuns {
@@ -31,10 +25,6 @@ export interface UndecidedRuns {
   readonly flags?: readonly string[] | undefined;
 }
 
-export function unknownEntry(dimension: Entry["dimension"], runs: number, reason: string, remedy: string): Entry {
-  return { dimension, name: "", status: "unknown", reason, remedy, runs };
-}
-
 /** An aborted run of the scenario as written is listed unless the hunt's own runs were aborted in the same way. */
 export function undecidedRuns({ withoutVerdict, asWritten }: HuntReport): UndecidedRuns[] {
   const huntRuns = withoutVerdict.map(({ kind, message, seed, runs }) => ({ kind, message, seed, runs }));
@@ -45,11 +35,11 @@ export function undecidedRuns({ withoutVerdict, asWritten }: HuntReport): Undeci
 }
 
 /**
- * The runs that failed, and those without a verdict, of which `unknownShare` are tolerated. That is all of a sweep's
- * ledger, because a sweep runs its scenarios as they are written.
+ * The runs that failed, and those without a verdict, of which `unknownShare` are tolerated. They alone decide a
+ * sweep's verdict, because each of its runs judges its own evidence.
  */
-export function entriesOfVerdicts(report: HuntReport, unknownShare = 0): Entry[] {
-  const failed = report.failures.map(({ name, message, runs }): Entry => ({
+export function entriesOfVerdicts(report: HuntReport, unknownShare = 0): LedgerEntry[] {
+  const failed = report.failures.map(({ name, message, runs }): LedgerEntry => ({
     dimension: "checks",
     name,
     status: "failed",
@@ -58,12 +48,11 @@ export function entriesOfVerdicts(report: HuntReport, unknownShare = 0): Entry[]
   }));
 
   const isTolerated = verdictOfRuns(report, unknownShare) !== "unknown";
-  const entries = undecidedRuns(report).map((undecided): Entry => {
-    const { kind, runs, seed, message, isAsWritten } = undecided;
+  const entries = undecidedRuns(report).map(({ kind, runs, seed, message, isAsWritten }): LedgerEntry => {
     const which = isAsWritten ? "the scenario as written" : `${runs} of ${countOf(report.runs, "run")}`;
     const reason = `${which} had no verdict (seed ${seed}: ${message || "nothing was checked"})`;
     const status = isTolerated || isAsWritten ? "skipped" : "unknown";
-    return { dimension: "runs", name: kind, status, reason, runs, undecided };
+    return { dimension: "runs", name: kind, status, reason, runs };
   });
   if (report.runs === 0) entries.push(unknownEntry("runs", 0, "no run finished", "Allow more time."));
   return [...failed, ...entries];
