@@ -1,4 +1,4 @@
-/** The one way from a scenario's text to a `Scenario`. */
+/** The one way from a scenario's text or data to a `Scenario`. */
 import type { AnyProtocol } from "../protocol.ts";
 import { parseScenario, type ParseContext } from "./parse.ts";
 import type { Scenario } from "./scenario.ts";
@@ -35,7 +35,12 @@ export function load(source: Source, changes: Changes = {}): Scenario {
   });
 }
 
-/** For a text that we generated for one protocol, whatever name it has there. */
-export function loadFor(protocol: AnyProtocol, text: string, file = "-", changes: Changes = {}): Scenario {
-  return parseScenario(text, { ...changes, file, protocols: () => protocol, protocolNames: [protocol.name] });
+/** For a scenario that we generated for one protocol, whatever name it has there: its data, or the text of its file. */
+export function loadFor(
+  protocol: AnyProtocol,
+  generated: object | string,
+  file = "-",
+  changes: Changes = {},
+): Scenario {
+  return parseScenario(generated, { ...changes, file, protocols: () => protocol, protocolNames: [protocol.name] });
 }

@@ -10,11 +10,10 @@ import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { formatCount, listOf } from "../../explain/index.ts";
 import type { AnyProtocol, Ctx } from "../../protocol.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
-import { textOfObject } from "../../scenario/object.ts";
 import { operationsOf } from "../../scenario/workload/operations.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { rerun } from "../../run/run.ts";
-import { load } from "../../scenario/load.ts";
+import { loadFor } from "../../scenario/load.ts";
 import { NO_GUARANTEES } from "../../scenario/protocol/added-guarantees.ts";
 import { OBSERVERS } from "../../observe/index.ts";
 
@@ -81,9 +80,9 @@ function underFaults(scenario: Scenario, protocol: AnyProtocol): Scenario {
     readonly [key: string]: unknown;
   };
   const workload = operationsOf(protocol).length > 0 ? { rate: "50/s" } : undefined;
-  const { text, named } = textOfObject({
+  return loadFor(protocol, {
     version: 1,
-    protocol,
+    protocol: protocol.name,
     nodes,
     roles,
     options,
@@ -93,7 +92,6 @@ function underFaults(scenario: Scenario, protocol: AnyProtocol): Scenario {
     expect: { invariants: "off" },
     ...NO_GUARANTEES,
   });
-  return load({ text, file: "-", protocols: named });
 }
 
 function digestOf(scenario: Scenario): string {

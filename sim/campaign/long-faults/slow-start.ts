@@ -72,7 +72,7 @@ function probe(
     expect: { invariants: true },
     ...NO_GUARANTEES,
   };
-  const scenario = ifValid(() => loadFor(protocol, JSON.stringify(data)));
+  const scenario = ifValid(() => loadFor(protocol, data));
   if (scenario === undefined) return undefined;
   const watch = new TimerWatch(plan, scenario);
   const traffic = new Traffic();

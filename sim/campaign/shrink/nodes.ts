@@ -1,7 +1,7 @@
 /** The passes that make a generated cluster smaller. The nodes that remain are numbered from 1 again. */
 import { mapValues } from "../../data/records.ts";
 import { sumBy } from "../../data/sum.ts";
-import { calmText } from "../hunt/least-nodes.ts";
+import { calmScenario } from "../hunt/least-nodes.ts";
 import { faultsOf, numberedNames, pinsOf, renamed, renamedItems, scriptOf, sectionOf, without } from "./data.ts";
 import { withFaults, withPins, withScript, type Fields, type ScenarioData } from "./data.ts";
 import { smallerSizes } from "./declared.ts";
@@ -96,11 +96,11 @@ export async function leastNodesOf(data: ScenarioData, attempt: Attempt): Promis
 
   const options = without(sectionOf(data, "options"), "mutant");
   for (let size = 1; size < nodes; size += 1) {
-    const { kind, failures } = await attempt(calmText(protocol, size, options));
+    const { kind, failures } = await attempt(calmScenario(protocol, size, options));
     const hasThrown = failures.some(({ name }) => name === "handlers return");
     if (kind === "pass" || (kind === "fail" && !hasThrown)) return size;
   }
 
-  const { kind } = await attempt(calmText(protocol, nodes, options));
+  const { kind } = await attempt(calmScenario(protocol, nodes, options));
   return kind === "pass" ? nodes : 1;
 }

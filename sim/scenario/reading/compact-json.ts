@@ -1,4 +1,7 @@
-/** Generated scenarios are JSON, compact or indented by two spaces. Building their YAML tree directly is several times faster than parsing it. */
+/**
+ * The YAML tree of a generated scenario, which is an object or its JSON, compact or indented by two spaces. Building the
+ * tree directly is several times faster than parsing a text.
+ */
 import { Pair, Scalar, YAMLMap, YAMLSeq, type ParsedNode } from "yaml";
 
 /** The tree that the YAML parser builds for this text; undefined unless `JSON.stringify` wrote it. */
@@ -13,17 +16,29 @@ export function compactJsonTree(text: string): ParsedNode | undefined {
   }
 }
 
+/** The tree that the YAML parser builds for `JSON.stringify(data)`, with the positions in that text. */
+export const treeOfData = (data: object): ParsedNode => nodeAt(0, data, 0, 0);
+
+/** A run must see the value that its saved file will have: `null` for NaN, 0 for -0, and nothing for a function. */
+function asJson(value: any): unknown {
+  if (typeof value === "number") return Number.isFinite(value) ? value || 0 : null;
+  return typeof value === "function" ? undefined : (value?.toJSON?.() ?? value);
+}
+
 function nodeAt(start: number, value: unknown, indent: number, depth: number): ParsedNode {
   if (typeof value !== "object" || value === null) return scalarAt(start, value);
   const node = Array.isArray(value) ? new YAMLSeq() : new YAMLMap();
   const lineBreak = indent === 0 ? 0 : 1 + indent * depth;
   let end = start;
-  for (const [name, item] of Object.entries(value)) {
+  for (const [name, given] of Object.entries(value)) {
+    const item = asJson(given);
+    if (item === undefined && !Array.isArray(value)) continue;
+
     const at = end + 1 + lineBreak + indent;
     const key = Array.isArray(value) ? undefined : scalarAt(at, name);
     const child = nodeAt(
       key === undefined ? at : key.range[1] + (indent === 0 ? ":" : ": ").length,
-      item,
+      item ?? null,
       indent,
       depth + 1,
     );

@@ -1,9 +1,9 @@
 /** A scenario's YAML as a tree whose every node knows the place in the text that it came from. */
-import type { Alias, Node, YAMLError } from "yaml";
+import type { Alias, Node, ParsedNode, YAMLError } from "yaml";
 import { Document, isAlias, isNode, parseDocument } from "yaml";
 import { SettingsRecord } from "../../configuration/findings.ts";
 import { aliasesOf, MergeError } from "../../configuration/yaml-references.ts";
-import { compactJsonTree } from "./compact-json.ts";
+import { compactJsonTree, treeOfData } from "./compact-json.ts";
 import { messageAbout, type Diagnostic, type Message } from "./diagnostics.ts";
 import { InputError } from "./diagnostics.ts";
 import { expandMergeKeys } from "./merge-keys.ts";
@@ -84,10 +84,14 @@ export class ScenarioDocument {
   /** The key of `options` that a whole path means, if it is a real system's property such as `min.insync.replicas`. */
   propertyAt: (path: string) => string | undefined = () => undefined;
 
-  /** Throws an InputError where the text is no YAML or not one document. */
-  constructor(text: string, file: string) {
-    this.source = new Source(file, text);
-    this.yaml = parse(this.source);
+  /**
+   * Throws an InputError where the text is no YAML or not one document. An object is not parsed. Its JSON is the text
+   * that errors quote, and that a trace stores.
+   */
+  constructor(input: string | object, file: string) {
+    const isText = typeof input === "string";
+    this.source = new Source(file, isText ? input : JSON.stringify(input));
+    this.yaml = isText ? parse(this.source) : documentOf(treeOfData(input));
     this.#aliases = aliasesOf(this.yaml.contents);
     expandShortForms(this);
   }
@@ -120,13 +124,16 @@ export class ScenarioDocument {
 
 const YAML_OPTIONS = { version: "1.2", uniqueKeys: false, prettyErrors: false, strict: true, resolveKnownTags: false } as const;
 
+const documentOf = (contents: ParsedNode): Document.Parsed =>
+  Object.assign(new Document(undefined, YAML_OPTIONS), { contents, range: contents.range }) as Document.Parsed;
+
 /** The text from the offset on, as YAML. Throws an InputError. */
 export function parse(source: Source): Document.Parsed {
   const text = source.text.slice(source.offset);
   refuseSize(source, text);
   refuseDepth(source, text);
   const contents = compactJsonTree(text);
-  if (contents !== undefined) return Object.assign(new Document(undefined, YAML_OPTIONS), { contents, range: contents.range }) as Document.Parsed;
+  if (contents !== undefined) return documentOf(contents);
   let document: Document.Parsed;
   try {
     document = parseDocument(text, YAML_OPTIONS) as Document.Parsed;

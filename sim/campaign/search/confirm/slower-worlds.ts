@@ -144,8 +144,8 @@ function worldsAt(seed: SeedContext, setting: Setting, duration: Shortened, scal
 /** Whether the failing scenario passes without the mutant. */
 function passesUnmutated(seed: SeedContext, protocol: Lead["protocol"], { walked }: Failure): boolean {
   const data = readData(walked!) as SwarmData;
-  const text = JSON.stringify({ ...data, options: omit(data.options ?? {}, ["mutant"]) });
-  const control = loadFor(unmutated(protocol) ?? protocol, text);
+  const options = omit(data.options ?? {}, ["mutant"]);
+  const control = loadFor(unmutated(protocol) ?? protocol, { ...data, options });
   const outcome = runProposal(seed, { scenario: () => control, mostEvents: MAX_OVERRUN * BUDGET });
   return outcome?.kind === "pass";
 }
