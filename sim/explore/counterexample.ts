@@ -16,7 +16,8 @@ import type { Move } from "./cluster/space.ts";
 import type { Setup } from "./setup.ts";
 import { keptTransport } from "./tcp.ts";
 import { loadFor } from "../scenario/load.ts";
-import { inNewestForm } from "../scenario/versions/newest.ts";
+import { NEWEST_VERSION } from "../scenario/versions/defaults.ts";
+import { withNamedGuarantees } from "../scenario/versions/newest.ts";
 import { NO_GUARANTEES } from "../scenario/protocol/added-guarantees.ts";
 
 /** Enough for an election and a retry at every node of a small cluster, should the protocol be fixed. */
@@ -104,7 +105,7 @@ export function counterexampleText({ scenario, workload, levels, stuck }: Setup,
   const hasOperations = schedule.some((step) => "invoke" in step);
 
   const text = writeData({
-    version: 1,
+    version: NEWEST_VERSION,
     name: `A counterexample for ${scenario.protocolName}`,
     protocol,
     model,
@@ -124,5 +125,5 @@ export function counterexampleText({ scenario, workload, levels, stuck }: Setup,
     // `expect` above lists every check, so the protocol's own guarantees are not added.
     ...NO_GUARANTEES,
   });
-  return inNewestForm(text, (candidate) => loadFor(scenario.protocol, candidate));
+  return withNamedGuarantees(text, (candidate) => loadFor(scenario.protocol, candidate));
 }

@@ -6,6 +6,7 @@ import { stringify } from "yaml";
 import { Stream } from "../../kernel/stream.ts";
 import type { Nemesis, Settings } from "./settings.ts";
 import { NO_GUARANTEES } from "../../scenario/protocol/added-guarantees.ts";
+import { NEWEST_VERSION } from "../../scenario/versions/defaults.ts";
 
 /** How long Maelstrom's clients wait for a reply. */
 const TIMEOUT_MS = 5_000;
@@ -80,6 +81,7 @@ function workloadOf(settings: Settings, timeoutMs: number): object {
     operations: workload.operations,
     keys: { count: keys },
     ...("txn" in workload.operations && { txn: { length: `1..${maxTxnLength}` } }),
+    from: "0s",
     until: durationText(timeLimitMs),
     timeout: durationText(timeoutMs),
     network: { latency: "0s" },
@@ -111,7 +113,7 @@ export function scenarioText(settings: Settings, parts: ScenarioParts): string {
   };
 
   const scenario = {
-    version: 1,
+    version: NEWEST_VERSION,
     name: `Maelstrom ${name} on ${subject}`,
     protocol,
     ...(workload.hasTopology === true && { options: { topology } }),

@@ -11,7 +11,7 @@ import { INIT_SECONDS } from "../../guests/maelstrom/guest.ts";
 import { excerpt } from "../../guests/maelstrom/messages.ts";
 import { maelstromProtocol } from "../../guests/maelstrom/protocol.ts";
 import { loadFor } from "../../scenario/load.ts";
-import { inNewestForm } from "../../scenario/versions/newest.ts";
+import { withNamedGuarantees } from "../../scenario/versions/newest.ts";
 import type { RunResult } from "../../result/result.ts";
 import { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
@@ -93,7 +93,7 @@ function writeScenario(given: Settings, args: Args, seed: number, faults: readon
     minDurationMs,
   });
   const protocol = maelstromProtocol(settings.name);
-  const source = inNewestForm(generated, (candidate) => loadFor(protocol, candidate));
+  const source = withNamedGuarantees(generated, (candidate) => loadFor(protocol, candidate));
   const text = savedText({ source, file: `${name}.yaml` }, folder, folder);
   const hint = "Choose another folder with --out.";
   writeWhole(join(folder, `${name}.mjs`), `${module.join("\n")}\n`, "the module", hint);

@@ -16,6 +16,7 @@ import { loadFor } from "../../../scenario/load.ts";
 import type { Proposals } from "../proposer.ts";
 import type { SeedContext } from "../../jobs/outcome.ts";
 import { NO_GUARANTEES } from "../../../scenario/protocol/added-guarantees.ts";
+import { NEWEST_VERSION } from "../../../scenario/versions/defaults.ts";
 
 const NAME = "merges without a network";
 
@@ -56,7 +57,7 @@ export function* bareSequences({ plan, job, protocols, guard }: SeedContext): Pr
 
 function scenarioText(protocol: string, { nodes, options, schedule, steps }: BareCounterexample): string {
   const data = {
-    version: 1,
+    version: NEWEST_VERSION,
     name: `A counterexample for ${protocol}`,
     protocol,
     options,
