@@ -48,3 +48,12 @@ guarantees: off
   });
   expect(run(text).events).toBe(run(older).events);
 });
+
+test.each([
+  "{ at: 1s, for: 1s, skew: { nodes: random, by: 1s } }",
+  "{ at: 1s, for: 100ms..1s, skew: { nodes: n3, by: 1s } }",
+  "{ at: 1s, for: 1s, partition: [follower, n1] }",
+])("a file stays in version 1 if a further setting would change what %s samples", (fault) => {
+  const older = `version: 1\nprotocol: raft\nnodes: 5\nduration: 3s\nworkload: { rate: 5/s }\nfaults: [${fault}]\n`;
+  expect(inNewestForm(older, parse)).toBe(older);
+});

@@ -1,9 +1,10 @@
 /**
- * Rewrites a generated scenario in the form that users write today, before it is saved or printed. Generators choose
- * every time and check themselves, so they work in version 1 with `guarantees: off`. The saved file has the newest
+ * Rewrites a generated scenario in the form that users write today, before it is saved or printed. A hunt's generator
+ * chooses every time and check itself, so it works in version 1 with `guarantees: off`. The saved file has the newest
  * version, states what that version would choose differently, and names each guarantee that it leaves out.
  */
 import { isRecord } from "../../data/is-record.ts";
+import type { FaultConfig, Selector } from "../../world/config.ts";
 import { turnsOffGuarantees } from "../protocol/added-guarantees.ts";
 import { nameOf } from "../contract/guarantees.ts";
 import { InputError } from "../reading/diagnostics.ts";
@@ -12,7 +13,7 @@ import type { Override } from "../reading/overrides.ts";
 import type { Scenario } from "../scenario.ts";
 import { formatDuration } from "../values/quantities.ts";
 import { NEWEST_VERSION } from "./defaults.ts";
-import { withSettings } from "./explicit.ts";
+import { partsOf, withSettings } from "./explicit.ts";
 
 type Parse = (text: string) => Scenario;
 
@@ -38,6 +39,26 @@ function isSameRun(scenario: Scenario | undefined, other: Scenario | undefined):
   return scenario !== undefined && other !== undefined && runOf(scenario) === runOf(other);
 }
 
+const RANDOM_SELECTORS = ["random", "minority", "majority", "follower"];
+
+/** Whether a fault may sample its targets or its times. Only a skew and a partition ever get a further setting. */
+function isSampled({ kind, params, start, lasts = [0, 0] }: FaultConfig): boolean {
+  if (kind !== "skew" && kind !== "partition") return true;
+
+  const selectors: Selector[] = kind === "skew" ? [params.value.nodes] : params.value;
+  // A part, such as `leader(shard)`, may have several instances.
+  const isRandom = (selector: Selector): boolean => RANDOM_SELECTORS.includes(selector.type) || "part" in selector;
+  const isRange = ([earliest, latest]: readonly [number, number]): boolean => earliest !== latest;
+
+  const hasFixedTimes = start.type === "at" && !isRange(start.at) && !isRange(lasts);
+  return !hasFixedTimes || selectors.flatMap(partsOf).some(isRandom);
+}
+
+/** A fault's random stream is named for its text. With `reset: false`, a skew of a `random` node may choose another. */
+function keepsSamples({ world: { faults } }: Scenario, converted: Scenario): boolean {
+  return faults.every((fault, at) => fault.text === converted.world.faults[at]?.text || !isSampled(fault));
+}
+
 /** Adds the fewest settings that keep the run. The text stays as it is if none do, as with an isolated zone. */
 function inNewestVersion(text: string, parse: Parse): string {
   const { version, duration, faults = [] } = new ScenarioDocument(text, "-").yaml.toJS();
@@ -57,7 +78,8 @@ function inNewestVersion(text: string, parse: Parse): string {
   for (const optional of [[], [start], partitions, [start, ...partitions]]) {
     const explicit = withSettings(text, [...needed, ...optional]);
     const newest = withSettings(explicit, [{ path: "version", value: String(NEWEST_VERSION) }]);
-    if (isSameRun(tryParse(newest, parse), tryParse(explicit, parse))) return newest;
+    const converted = tryParse(newest, parse);
+    if (isSameRun(converted, tryParse(explicit, parse)) && keepsSamples(older, converted!)) return newest;
   }
   return text;
 }
