@@ -1,16 +1,7 @@
 /**
  * A range is a part of the space of scenarios that the seeds' own seldom reach, such as a dense load. It generates the
  * seed's scenario again with a change. `Generation` (`../../swarm/generate.ts`) lists what a change can set.
- * `fixedTiming` (`../../long-faults/scenarios.ts`) names a setting with which the user has fixed the run's times.
- *
- *     export const churn: Range = {
- *       name: "churn",
- *       steps: 10_000,
- *       applies: ({ plan }) => plan.swarm !== undefined && fixedTiming(plan) === undefined,
- *       *propose({ seed }) {
- *         yield { ...generatedWith(seed, { kind: "churn" }), countsAs: { name: this.name } };
- *       },
- *     };
+ * `table.ts` lists the ranges, and shows how to add one.
  */
 import { ifValid } from "../../long-faults/scenarios.ts";
 import type { Generation } from "../../swarm/generate.ts";
