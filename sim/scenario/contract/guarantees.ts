@@ -154,6 +154,11 @@ export function computedConvergenceNs(protocol: AnyProtocol, options: Options, n
   return typeof within === "number" ? within : undefined;
 }
 
+/** False for `converged: true`, whose deadline is only our default. */
+export function declaresDeadline({ protocol, world }: Loaded, name: string): boolean {
+  return longFormOf(declaredUnder(protocol, world.options ?? {}, setupOf(world))[name]).within !== undefined;
+}
+
 /** The longest delay with which a liveness guarantee meets its deadline. Infinity unless the protocol declares one. */
 export function maxDelayNs({ protocol, world }: Loaded, name: string): number {
   const { maxDelay = Infinity } = longFormOf(declaredUnder(protocol, world.options ?? {}, setupOf(world))[name]);
