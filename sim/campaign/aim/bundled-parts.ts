@@ -6,7 +6,8 @@ import type { AnyProtocol } from "../../protocol.ts";
 import { baseChecksOf } from "../../protocol/invariants/bundled.ts";
 import { outside } from "../../protocol/parts.ts";
 import { ownCode } from "../../protocol/variants/own-code.ts";
-import { clusterFactors } from "../swarm/cluster.ts";
+import { usualCount } from "../../scenario/cluster/roles.ts";
+import type { Dice } from "../../scenario/random/dice.ts";
 
 /** Whether its handlers and rules are still the ones that it had when it left our code. */
 function isUnchanged(protocol: AnyProtocol): boolean {
@@ -27,15 +28,25 @@ export function bundledNamesOf(system: AnyProtocol): Set<string> {
   return new Set(names);
 }
 
-/** The smallest size that a hunt may give each role that runs only such parts, and serves no client. */
-export function smallestPartRoles(system: AnyProtocol): { readonly [factor: string]: number } {
-  const bundled = bundledPartsOf(system).map(([name]) => name);
-  const factors = clusterFactors(system, { leastNodes: 1, kind: "usual" });
+/** The share of clusters in which a role of such parts keeps its usual size, so that it can fail over. */
+const FAILOVER_SHARE = 1 / 3;
 
-  const sizes = Object.values(system.roles ?? {}).flatMap(({ parts = [], serves }, position) => {
-    const { name, values } = factors[position]!;
+/**
+ * The sizes of the roles that run only such parts, and serve no client. Their nodes' messages to each other are most of
+ * a walk's steps, so they are as few as the system allows: the least that `swarm.roles` lists, or else mostly `atLeast`.
+ */
+export function partRoleSizes(system: AnyProtocol, dice: Dice): { readonly [role: string]: number } {
+  const bundled = bundledPartsOf(system).map(([name]) => name);
+  const sizes: { [role: string]: number } = {};
+
+  for (const [name, role] of Object.entries(system.roles ?? {})) {
+    const { parts = [], serves, atLeast = 1 } = role;
     const isBundled = parts.length > 0 && !serves && parts.every((part) => bundled.includes(part));
-    return isBundled ? [[name, Math.min(...values.map(Number))]] : [];
-  });
-  return Object.fromEntries(sizes);
+    if (!isBundled) continue;
+
+    const listed = system.swarm?.roles?.[name];
+    if (listed === undefined) sizes[name] = dice.chance(FAILOVER_SHARE) ? usualCount(role) : atLeast;
+    else if (listed.every((size) => typeof size === "number")) sizes[name] = Math.min(...listed);
+  }
+  return sizes;
 }

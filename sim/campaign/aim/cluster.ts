@@ -15,7 +15,7 @@ import { stageOf } from "../swarm/faults/stage.ts";
 import { generateBase, type Generation } from "../swarm/generate.ts";
 import { faultsEndMs } from "../swarm/swarm-run.ts";
 import { scriptItemOf, withActions, WORKLOAD_TIMES, type WalkOperation } from "./actions.ts";
-import { smallestPartRoles } from "./bundled-parts.ts";
+import { partRoleSizes } from "./bundled-parts.ts";
 import { randomPrefix, type Situation } from "./situation.ts";
 import { unlessExcluded } from "../../scenario/contract/assumptions.ts";
 
@@ -147,7 +147,6 @@ function forWalks(generation: Generation, dice: Dice): Generation {
   const prefers = {
     clocks: "faults only",
     nodes: dice.pick([...sizes, undefined]),
-    ...smallestPartRoles(generation.protocol),
     clients: dice.pick([2, 3, 5]),
     keys: dice.pick([1, 1, 2]),
     ...(dice.chance(PLAIN_SHARE) && { target: "any", retry: "retry", fifo: false }),
@@ -155,6 +154,7 @@ function forWalks(generation: Generation, dice: Dice): Generation {
 
   return {
     ...generation,
+    stated: withSmallParts(generation, dice),
     prefers,
     kind: "usual",
     tolerated: false,
@@ -165,6 +165,13 @@ function forWalks(generation: Generation, dice: Dice): Generation {
     hasRealTiming: true,
     defaultOptions: generation.defaultOptions === true || dice.chance(0.5),
   };
+}
+
+/** A size that the user has stated stays. */
+function withSmallParts({ protocol, stated }: Generation, dice: Dice): SwarmData {
+  const sizes = partRoleSizes(protocol, dice);
+  if (Object.keys(sizes).length === 0) return stated;
+  return { ...stated, roles: { ...sizes, ...(stated["roles"] as Fields | undefined) } };
 }
 
 /** Under random loss a deadline holds only with some probability, and thousands of walks would find the exception. */

@@ -2,12 +2,16 @@
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { raftWith } from "../../../protocols/raft/index.ts";
-import { bundledNamesOf, smallestPartRoles } from "../../../sim/campaign/aim/bundled-parts.ts";
+import { bundledNamesOf, partRoleSizes } from "../../../sim/campaign/aim/bundled-parts.ts";
+import { Stream } from "../../../sim/kernel/stream.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
+import { Dice } from "../../../sim/scenario/random/dice.ts";
 import { persistMutants } from "../../bench/reach/persist-mutants.ts";
 import { root } from "../../cli/cli.ts";
 
 const counter: AnyProtocol = raftWith({ name: "counter", boot: () => ({ count: 0 }), apply: { add: () => {} } });
+
+const dice = new Dice(new Stream("parts"));
 
 const systemWith = (config: AnyProtocol): AnyProtocol => ({
   name: "system",
@@ -23,12 +27,24 @@ test("Raft's own names are bundled, and the requests to the user's state machine
   const names = bundledNamesOf(systemWith(counter));
   const asked = ["config/AppendEntries", "config/election", "config/currentTerm", "config/add"];
   expect(asked.map((name) => names.has(name))).toEqual([true, true, true, false]);
-  expect(smallestPartRoles(systemWith(counter))).toEqual({ "roles.controller": 3 });
+});
+
+test("a role of bundled parts has the least size that the system lists", () => {
+  expect(partRoleSizes(systemWith(counter), dice)).toEqual({ controller: 3 });
+});
+
+test("without a list, it has its minimum in most walks, and enough nodes to fail over in the others", () => {
+  const roles = { controller: { parts: ["config"], atLeast: 1, count: 3 }, replica: { serves: true } };
+  const system = { ...systemWith(counter), roles, swarm: {} };
+  const sizes = Array.from({ length: 60 }, () => partRoleSizes(system, dice)["controller"]);
+
+  expect(new Set(sizes)).toEqual(new Set([1, 3]));
+  expect(sizes.filter((size) => size === 1).length).toBeGreaterThan(30);
 });
 
 test("a part with a replaced rule is the user's code", () => {
   const changed = systemWith({ ...counter, rules: { ...counter.rules, mayCommit: () => true } });
-  expect([bundledNamesOf(changed).size, smallestPartRoles(changed)]).toEqual([0, {}]);
+  expect([bundledNamesOf(changed).size, partRoleSizes(changed, dice)]).toEqual([0, {}]);
 });
 
 test("no part of a bundled system is left out", () => {
