@@ -4,6 +4,7 @@ import type { Failure, Outcome } from "../../campaign/jobs/job.ts";
 import { FULL_RUN, runScenario, withoutResult, type SeedContext } from "../../campaign/jobs/outcome.ts";
 import { runJob } from "../../campaign/jobs/run-job.ts";
 import { scenarioOf } from "../../campaign/jobs/scenario.ts";
+import { quickScenario } from "../../campaign/swarm/plan.ts";
 import { StoppedRunError } from "../../campaign/workers/watchdog.ts";
 import { repeatRemarks } from "../../diagnose/repeatable.ts";
 import type { Remark } from "../../explain/remarks/remark.ts";
@@ -63,11 +64,14 @@ function finishJob(property: Property, seed: SeedContext): FinishedJob {
   return { outcome, remarks, found: failure && withScenario(failure, seed) };
 }
 
-/** A job's runs are lean, so they have no digest to compare. This makes a full run, and repeats it. */
+/**
+ * A job's runs are lean, so they have no digest to compare. This makes a full run, and repeats it. It comes before the
+ * job, because state in a module may change only the first run. The wait for long deadlines is left out.
+ */
 function determinismRemarks({ protocol, isBundled, isBasic }: Property, seed: SeedContext): Remark[] {
   if (isBundled || seed.job.index >= REPEATED_SEEDS[isBasic ? "ofBasicSearch" : "ofHunt"]) return [];
 
-  const scenario = ownScenario(seed);
+  const scenario = quickScenario(seed.plan, seed.job, seed.protocols) ?? ownScenario(seed);
   const { kind, digest } = runScenario(seed, scenario, FULL_RUN);
   return kind === "endless" ? [] : repeatRemarks(scenario, protocol, digest);
 }
