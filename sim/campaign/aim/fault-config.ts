@@ -4,6 +4,7 @@
  */
 import type { Shape } from "../../protocol.ts";
 import { defaultOf } from "../../scenario/reading/collections.ts";
+import { parseDistribution } from "../../scenario/values/distributions.ts";
 import type { FaultConfig, Selector } from "../../world/config.ts";
 import { faults } from "../../world/faults/index.ts";
 import { isFields, type Fields } from "../swarm/data.ts";
@@ -24,6 +25,8 @@ function parameterOf(shape: Shape, value: unknown): unknown {
       return parameterOf(isFields(value) ? shape.map : shape.scalar, value);
     case "fields":
       return parametersOf(shape.fields, value as Fields);
+    case "distribution":
+      return parseDistribution(String(value));
     default:
       return readOption(shape, value);
   }

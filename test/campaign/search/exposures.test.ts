@@ -3,8 +3,10 @@ import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { raftWith } from "../../../protocols/raft/index.ts";
 import { bundledNamesOf, partRoleSizes } from "../../../sim/campaign/aim/bundled-parts.ts";
+import { faultConfigOf } from "../../../sim/campaign/aim/fault-config.ts";
 import { Stream } from "../../../sim/kernel/stream.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
+import { loadFor } from "../../../sim/scenario/load.ts";
 import { Dice } from "../../../sim/scenario/random/dice.ts";
 import { persistMutants } from "../../bench/reach/persist-mutants.ts";
 import { root } from "../../cli/cli.ts";
@@ -51,6 +53,12 @@ test("no part of a bundled system is left out", () => {
   const systems = Object.values(protocols as Record<string, AnyProtocol>).filter(({ parts }) => parts !== undefined);
   expect(systems.length).toBeGreaterThan(0);
   expect(systems.flatMap((system) => [...bundledNamesOf(system)])).toEqual([]);
+});
+
+test("a move's fault with a distribution means what it does in a scenario", () => {
+  const item = { diskSlow: { nodes: "n2", by: "50ms" } };
+  const { world } = loadFor(protocols.raft as AnyProtocol, { protocol: "raft", faults: [{ at: "1s", ...item }] });
+  expect(faultConfigOf(item).params).toEqual(world.faults[0]!.params);
 });
 
 test("each of the benchmark's ten calls of persist still exists, and has two mutants", () => {
