@@ -52,6 +52,7 @@ export const MAX_STEPS = 20_000_000;
 export function planOf(property: Property): CampaignPlan {
   const { protocol, invariants, recipes, expect, hasOwnNodes, isBasic, tolerated } = property;
   const names = invariants?.map(({ name }) => name);
+  // `belowLeast` explains why no smaller cluster was tried, which matters only if the search chose the sizes.
   const profile = hasOwnNodes ? { ...recipes.profile, belowLeast: undefined } : recipes.profile;
   return {
     text: JSON.stringify({ version: 1, protocol: protocol.name, invariants: names, expect: expect && {} }),

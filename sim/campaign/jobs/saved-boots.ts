@@ -6,6 +6,7 @@
  * `restartsOf` decides which seeds may use saved boots, `withSavedBoots` wraps a run in a worker, and
  * `WarningFilter` removes the unconfirmed warnings when the outcomes are collected.
  */
+import { getOrAdd } from "../../data/maps.ts";
 import { remarkKey } from "../../explain/remarks/remark.ts";
 import { Stream } from "../../kernel/stream.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
@@ -33,17 +34,8 @@ const warningsOf = ({ remarks = [] }: Result): string[] => remarks.map(remarkKey
 /** For each hunt, the first job of this process whose warning occurred with real restarts. */
 const confirmed = new WeakMap<CampaignPlan, Map<string, Job>>();
 
-/**
- * Only a pass comes from saved boots. Its warnings are checked with real restarts, unless an earlier job has confirmed
- * them. No worker can skip the first job that confirms a warning, and `WarningFilter` counts from there, so the report
- * does not depend on the workers. For the same reason, nothing else is taken from that check.
- */
+/** Only a pass comes from saved boots. After any other outcome, the run is repeated with real restarts. */
 export function withSavedBoots(attempt: Attempt, plan: CampaignPlan, job: Job): Attempt {
-  const known = confirmed.get(plan) ?? new Map<string, Job>();
-  confirmed.set(plan, known);
-  // Whether an earlier job has confirmed this warning.
-  const isKnown = (key: string, first = known.get(key) ?? job): boolean =>
-    first.index < job.index && first.seed < job.seed;
   return (programs) => {
     let savedBoots = 0;
     let result: Result | undefined;
@@ -54,12 +46,32 @@ export function withSavedBoots(attempt: Attempt, plan: CampaignPlan, job: Job): 
       if (savedBoots === 0) throw error;
     }
     if (result?.kind !== "pass") return attempt(programs);
-    const warnings = warningsOf(result);
-    const real = warnings.every((key) => isKnown(key)) ? [] : warningsIfAny(() => attempt(programs));
-    for (const key of warnings) if (real.includes(key) && !isKnown(key)) known.set(key, job);
-    const unconfirmed = warnings.filter((key) => !real.includes(key));
+
+    const unconfirmed = unconfirmedWarnings(warningsOf(result), () => attempt(programs), plan, job);
     return { ...result, savedBoots, ...(unconfirmed.length > 0 && { unconfirmed }) };
   };
+}
+
+/**
+ * The warnings that this job has not seen with real restarts. It saves that run if earlier jobs of this worker have
+ * confirmed them all.
+ *
+ * The report does not depend on the workers. Suppose that jobs 3 and 4 have the same warning. One worker confirms it in
+ * job 3 only, and two workers confirm it in both. Either way, `WarningFilter` counts it from job 3 on. For the same
+ * reason, nothing else is taken from the run with real restarts.
+ */
+function unconfirmedWarnings(warnings: string[], realRun: () => Result, plan: CampaignPlan, job: Job): string[] {
+  const firstJobs = getOrAdd(confirmed, plan, () => new Map<string, Job>());
+  function wasConfirmedEarlier(warning: string): boolean {
+    const first = firstJobs.get(warning);
+    return first !== undefined && first.index < job.index && first.seed < job.seed;
+  }
+
+  const realWarnings = warnings.every(wasConfirmedEarlier) ? [] : warningsIfAny(realRun);
+  for (const warning of warnings) {
+    if (realWarnings.includes(warning) && !wasConfirmedEarlier(warning)) firstJobs.set(warning, job);
+  }
+  return warnings.filter((warning) => !realWarnings.includes(warning));
 }
 
 /** An error here must not end the job, because another worker would have skipped this run. */

@@ -9,6 +9,9 @@
  * | selective | only some runs skipped the check, which may be just those that would have failed | "Partly checked" |
  * | idle | an invariant's event or hook never occurred | nowhere, unless it is total |
  *
+ * The short report shows the *notable* gaps, and the full report the *listed* ones. `gapReasons`
+ * (`explain/remarks/checks.ts`) has the meaning of each reason that the lists below name.
+ *
  * A gap with a `hook` concerns only that part of its check, such as an invariant's `onEnd`. `isOwn` means that the user
  * declared the check, and not a protocol that is bundled with Splitbrain.
  */

@@ -107,8 +107,10 @@ function runsText({ runs, additional }: CountedGap): string {
   return `${countOf(runs, "run")}${additional === undefined ? "" : ` with ${additionalText(additional)}`}`;
 }
 
+const ADDITIONAL_TEXTS: { readonly [name: string]: string } = { denseLoad: "a dense load", aimedWalks: "aimed walks" };
+
 /** Other additional runs have the name by which `swarm.without` turns them off. */
-export const additionalText = (name: string): string => (name === "denseLoad" ? "a dense load" : name);
+export const additionalText = (name: string): string => ADDITIONAL_TEXTS[name] ?? name;
 
 function extensionText(gap: CountedGap): string {
   const deadline = `${gap.runs > 1 ? "as much as " : ""}${formatDuration(ms(gap.withinMs ?? 0))}`;

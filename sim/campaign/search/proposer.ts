@@ -1,9 +1,14 @@
 /**
- * A proposer is a generator: it yields a scenario, and gets the outcome of its run. It runs nothing itself.
+ * A proposer is a generator: it yields a scenario, and gets the outcome of its run. It may take walks to find that
+ * scenario, but only such a run can fail a hunt.
  *
  *     *propose({ seed }) {
  *       const run = yield { scenario: () => scenario, countsAs: { name: "churn" } };
  *     }
+ *
+ * A run reaches the seed's outcome in one of two ways:
+ * - Its proposal has `countsAs`, as above.
+ * - It has none, so it is a *trial*. The proposer looks at the outcome, and may return it in an `Effort`.
  */
 import type { CheckGap } from "../../explain/remarks/checks.ts";
 import type { Failure, HuntSetup, Operations, Outcome } from "../jobs/job.ts";
@@ -21,7 +26,7 @@ export interface Proposal {
   scenario(): PlannedScenario | undefined;
   /** The same scenario with shorter deadlines. It runs first, because it is cheaper. Missing those is no failure. */
   readonly quick?: PlannedScenario | undefined;
-  /** A full run is one to report. Any other observes less, and may use snapshots of real programs. */
+  /** True: it has every observer that a report needs. Any other run observes less, and may use saved boots. */
   readonly isFull?: boolean;
   readonly mostEvents?: number;
   /** The user's checks that the proposer took out of the scenario, each with its reason. */

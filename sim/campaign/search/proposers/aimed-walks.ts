@@ -17,8 +17,11 @@ import type { Effort, Proposer } from "../proposer.ts";
 const NAME = "aimedWalks";
 const TITLE = "aimed walks";
 
-const isWanted = ({ walks, longFaults, skipsWalks }: CampaignPlan): boolean =>
-  !skipsWalks && (walks ?? longFaults) !== undefined;
+/** With `walks`, they search for bugs in the order of events. With `longFaults`, they search for bugs about time. */
+function isWanted({ walks, longFaults, skipsWalks }: CampaignPlan): boolean {
+  if (skipsWalks) return false;
+  return walks !== undefined || longFaults !== undefined;
+}
 
 /** The setting of the user's that a walk could not keep to, if there is one. */
 function conflictingSetting(plan: CampaignPlan): string | undefined {
@@ -37,6 +40,7 @@ function dependsOnTime({ scenario, timers, readsClock }: Watched, { swarm }: Cam
   return timers.some(({ delayNs }) => delayNs > ms(LONG_TIMER * timescaleMs));
 }
 
+/** `watched` has the timers that the seed's own run set. `slowStart` is set if its cluster needed long to get ready. */
 export const aimedWalks: Proposer = {
   *propose({ seed, ownRun: { watched, slowStart } }) {
     const { plan, job, protocols, guard } = seed;

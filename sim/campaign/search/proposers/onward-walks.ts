@@ -14,9 +14,11 @@ export const onwardWalks: Proposer = {
     const search = walkOnward(scenarioOf(plan, job, protocols, []), job.seed, ONWARD_STEPS);
     const { walks, steps, faults, data } = inSlices(search, guard, () => `${lastHandler()}, in a walk`);
 
-    // A walk's run includes the written steps, so it shows more than the seed's own.
+    // `data` is the walk that violated a check, or else the busiest. It includes the written steps, so its run shows
+    // more than the seed's own, and replaces that.
     const text = writeData(data);
     const run = yield { scenario: () => load({ text, file: plan.file, protocols }), isFull: true };
+    // The shrinker cannot edit a schedule. The search has shrunk it, so a failure has its final text already.
     const cause = { minimal: { text, steps: [] }, walked: undefined };
     const counted = run && { run, as: { name: "walks", cause, replacesOwnRun: true } };
     return [{ counted, counts: { walks, walkSteps: steps }, covered: namedKeys("uses", faults) }];
