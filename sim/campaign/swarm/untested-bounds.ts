@@ -1,5 +1,5 @@
 /**
- * What a hunt of a protocol left out because of its own bounds: the timers that no fault outlasted, and the cluster
+ * What a hunt of a protocol left out because of its bounds: the timers that no fault outlasted, and the cluster
  * sizes that were too small. For example: "no fault outlasted the timer `evict` (30s); the longest outage lasted 4s".
  */
 import { timerText } from "../../explain/remarks/checks.ts";

@@ -16,7 +16,7 @@
  *     },
  *
  * `range.ts` explains the fields. `fixedTiming` names a setting with which the user has fixed the run's times. A range
- * moves to a file of its own when it needs helper functions.
+ * moves to a separate file when it needs helper functions.
  *
  * `longFaults` and `basicFaults` overlap with aimed walks. `test/campaign/search/ablation.test.ts` has a bug for each
  * that a hunt misses without it.
